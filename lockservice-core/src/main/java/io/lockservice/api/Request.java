@@ -544,7 +544,8 @@ public sealed interface Request {
      *
      * @param contentWrites null for any number
      * @param attributeWrites null for any number
-     * @param attribute if the node has this attribute, one of its words must be in {@code oneOf}; empty for no such condition
+     * @param attribute if the node has this attribute, one of its words must be in {@code oneOf}; empty for no such condition. The
+     *     word {@code range:A:B}, where A and B have one length, stands for all words of that length from A to B
      */
     record Expect(
             Name name,
@@ -553,15 +554,53 @@ public sealed interface Request {
             String attribute,
             List<String> oneOf)
             implements Read, OfNode {
+        private static final String RANGE = " range:";
+
+        /** The word that stands for all words from {@code first} to {@code last}, which have one length. */
+        public static String range(String first, String last) {
+            return RANGE.strip() + first + ":" + last;
+        }
+
         /** Whether the condition about the attribute holds. Spaces divide its words. */
         public boolean admits(Ledger ledger) {
-            String words = ledger.attributes().get(attribute);
-            return words == null || oneOf.stream().anyMatch(word -> (" " + words + " ").contains(" " + word + " "));
+            return admits(ledger, true);
+        }
+
+        private boolean admits(Ledger ledger, boolean hasRanges) {
+            String value = ledger.attributes().get(attribute);
+            if (value == null) {
+                return true;
+            }
+            String words = " " + value + " ";
+            return oneOf.stream().anyMatch(word -> words.contains(" " + word + " ")) || (hasRanges && isInRange(words));
+        }
+
+        private boolean isInRange(String words) {
+            for (int at = words.indexOf(RANGE); at >= 0; at = words.indexOf(RANGE, at + 1)) {
+                String bounds = words.substring(at + RANGE.length(), words.indexOf(' ', at + 1));
+                int length = bounds.length() / 2;
+                if (bounds.length() % 2 == 1 && bounds.charAt(length) == ':') {
+                    String first = bounds.substring(0, length);
+                    String last = bounds.substring(length + 1);
+                    if (oneOf.stream()
+                            .anyMatch(word -> word.length() == length
+                                    && first.compareTo(word) <= 0
+                                    && word.compareTo(last) <= 0)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
         }
 
         /** Whether all conditions hold. */
         public boolean holds(Ledger ledger) {
-            return admits(ledger)
+            return holds(ledger, true);
+        }
+
+        /** The same in a cell that may not know ranges yet. A range is then a word like any other. */
+        public boolean holds(Ledger ledger, boolean hasRanges) {
+            return admits(ledger, hasRanges)
                     && (contentWrites == null || contentWrites == ledger.contentWrites())
                     && (attributeWrites == null || attributeWrites == ledger.attributeWrites());
         }

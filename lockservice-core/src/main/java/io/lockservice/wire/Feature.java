@@ -94,6 +94,8 @@ public enum Feature {
     PARTS(8),
     /** The root of the znodes has no creator, and its writers can raise the revision. */
     ZNODE_ROOT(8, Feature.NO_RULES, Start.AFTER_FINISH),
+    /** A word of an attribute can stand for a range of words. So an ACL of a znode can name a network. */
+    WORD_RANGES(8, Feature.NO_RULES, Start.AFTER_FINISH),
     /** Nodes can have ledgers, and sessions have sequence numbers (turns). */
     LEDGERS(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** With strict ACLs, the principals that an ACL names drain and retire a service, and release a lock by force. */

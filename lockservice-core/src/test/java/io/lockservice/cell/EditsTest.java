@@ -19,7 +19,9 @@ import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.api.Request.Guard;
 import io.lockservice.api.Stat;
+import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -133,6 +135,23 @@ class EditsTest {
                 ProblemCode.GENERATION_MISMATCH,
                 problem(inTurn(null, 2, update, new Request.Expect(name("f"), null, null, "who", List.of("bo")))));
         assertEquals(1, Ledger.of(cell.stat("f")).contentWrites());
+    }
+
+    @Test
+    void aRangeStandsForTheWordsOfItsLengthOnceTheUpgradeIsFinished() {
+        String words = "ann range: range:a range:ab:c range:a-z " + Request.Expect.range("b10", "b2f");
+        written(new CreateFile(name("f"), content(""), Map.of("who", words), Lifetime.PERMANENT, false));
+        List<String> asked = List.of("b0f", "b10", "b1z", "b2f", "b30", "b1", "b100", "a", "b", "", "ann");
+        assertEquals(List.of("ann"), admitted(asked));
+        cell.apply(new Command.RaiseLevel(ClusterVersion.of(Feature.WORD_RANGES.version())));
+        assertEquals(List.of("b10", "b1z", "b2f", "ann"), admitted(asked));
+    }
+
+    private List<String> admitted(List<String> words) {
+        return words.stream()
+                .filter(word -> cell.query(new Request.Expect(name("f"), null, null, "who", List.of(word)))
+                        instanceof Reply.Done)
+                .toList();
     }
 
     @Test

@@ -140,6 +140,9 @@ final class Drawn implements Observer, ChosenLog.Reader {
             use(Feature.TEAM_RIGHTS, TeamRights.isTeamDrain(write.content()));
             use(Feature.CHECK_DETAILS, InstanceMark.of(write.name()) == InstanceMark.HEADERS);
         }
+        if (request instanceof Request.Edit edit && state.level().has(Feature.WORD_RANGES)) {
+            use(Feature.WORD_RANGES, edit.attributes().getOrDefault("k", "").contains("range:"));
+        }
         if (request instanceof Request.Acquire acquire && applied.reply() instanceof Reply.Queued) {
             mark(acquire.name().isIn(NamedAcls.DIRECTORY), "wait for a lock below acl");
             mark(acquire.name().isIn(Node.SERVICES), "wait for a lock below services");

@@ -6,6 +6,7 @@ import io.lockservice.server.config.Invocation;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.server.tls.ReplicaTls;
+import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.lockservice.settings.Setting;
 import io.lockservice.text.HostAddress;
 import java.lang.System.Logger;
@@ -28,7 +29,9 @@ final class ConfigCheck {
         warn(config);
         String valid = asked.file() + " is valid: cell '" + config.cell() + "', replicas "
                 + config.replicas().stream().map(CellConfig.Member::id).toList() + ".";
-        boolean namesFiles = config.tls() != null || Authenticator.acceptsCredentials(config);
+        boolean namesFiles = config.tls() != null
+                || Authenticator.acceptsCredentials(config)
+                || config.zooKeeper().jaasFile() != null;
         Integer id = asked.replicaId();
         if (id == null) {
             return valid + (namesFiles ? " To read the files that it names too, add --replica ID." : "");
@@ -37,7 +40,9 @@ final class ConfigCheck {
         if (config.tls() != null) {
             ReplicaTls.open(config.tls(), id);
         }
-        Exposure.limit(config, config.member(id).orElseThrow(), false);
+        CellConfig.Member member = config.member(id).orElseThrow();
+        var unused = new LoginRules(config.zooKeeper(), member);
+        Exposure.limit(config, member, false);
         return valid + (namesFiles ? " Replica " + id + " can use the files that it names." : "");
     }
 

@@ -27,6 +27,7 @@ import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.zookeeper.ZooKeeperPort;
+import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -165,7 +166,8 @@ public final class ReplicaServer {
             undo.later(directory::close);
             CellConfig.Member member = Exposure.limit(listed, configured, directory.wasOpenByDefault());
             CellConfig config = listed.with(directory.members()).with(member);
-            Authenticator callers = Authenticator.of(config);
+            LoginRules logins = new LoginRules(config.zooKeeper(), member);
+            Authenticator callers = Authenticator.of(config).alsoRefreshing(logins.files());
             new MajorityStateFetch(config, directory)
                     .takeOverIfNeeded(new TemporaryReplica(config, member, directory.incarnation()));
             ReplicaBus bus = Waiting.on(ReplicaBus.open(
@@ -189,7 +191,11 @@ public final class ReplicaServer {
             Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
             HttpSettings http = httpSettings(config, member, parts, bus.tls(), directory);
             Servers servers = Waiting.onLoop(
-                    bus.context(), () -> openServers(config, member, parts, bus, http, admission, checks));
+                    bus.context(),
+                    () -> openServers(config, member, parts, bus, http, admission, checks)
+                            .compose(others -> member.zookeeper() == 0
+                                    ? Future.succeededFuture(others)
+                                    : withZooKeeperPort(others, member, parts, bus, http, admission, logins)));
             parts.backups().start();
             if (DataFile.REJOINING.isIn(directory.path())) {
                 noticeVote(member.id(), directory, bus, parts.driver());
@@ -261,10 +267,7 @@ public final class ReplicaServer {
                                 dns, parts.driver(), parts.metrics().dns(), services))
                         .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened, null, checks)))
                         .orElseGet(() -> Future.succeededFuture(new Servers(http, null, null, checks)))
-                        .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))))
-                .compose(servers -> member.zookeeper() == 0
-                        ? Future.succeededFuture(servers)
-                        : withZooKeeperPort(servers, member, parts, bus, settings, admission));
+                        .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))));
     }
 
     private static Future<Servers> withZooKeeperPort(
@@ -273,17 +276,26 @@ public final class ReplicaServer {
             ReplicaParts parts,
             ReplicaBus bus,
             HttpSettings settings,
-            Admission admission) {
+            Admission admission,
+            LoginRules logins) {
         NetServerOptions listening =
                 new NetServerOptions().setHost(member.listen()).setPort(member.zookeeper());
-        if (settings.tls() != null) {
-            settings.tls().secure(listening, "this port needs TLS\n".getBytes(StandardCharsets.US_ASCII), (int)
-                    admission.size(Limit.CONNECTIONS));
-        }
+        ReplicaTls tls = settings.tls();
+        byte[] toPlain = "this port needs TLS\n".getBytes(StandardCharsets.US_ASCII);
+        int handshakes = (int) admission.size(Limit.CONNECTIONS);
         ZooKeeperPort port = new ZooKeeperPort(
                 bus.vertx(),
                 new ZooKeeperPort.Options(
-                        settings.cell(), member.id(), settings.version(), listening, settings.values()),
+                        settings.cell(),
+                        member.id(),
+                        settings.version(),
+                        listening,
+                        tls == null
+                                ? null
+                                : (options, onFailure) -> tls.secure(options, toPlain, handshakes, onFailure),
+                        member.zookeeperPlain(),
+                        logins,
+                        settings.values()),
                 admission,
                 parts.metrics().zooKeeper());
         return port.start()

@@ -106,6 +106,8 @@ final class ServerArchitectureTest {
             "zookeeper",
             "checkpoint..",
             "server.admission..",
+            "server.config..",
+            "credentials..",
             "server.security..",
             "settings..",
             "api..",

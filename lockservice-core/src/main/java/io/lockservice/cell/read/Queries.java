@@ -29,6 +29,7 @@ import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.request.RequestKind;
+import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -180,7 +181,7 @@ public final class Queries {
         if (node == null) {
             return noSuchNode(request.name());
         }
-        return request.holds(node.ledgerOrNew())
+        return request.holds(node.ledgerOrNew(), state.has(Feature.WORD_RANGES))
                 ? new Reply.Done()
                 : new Reply.Failed(new Problem(
                         ProblemCode.GENERATION_MISMATCH,

@@ -316,7 +316,7 @@ final class RandomRequests {
     }
 
     private Map<String, String> attributes() {
-        return random.nextBoolean() ? Map.of() : Map.of("k", oneOf("", "v", "u w"));
+        return random.nextBoolean() ? Map.of() : Map.of("k", oneOf("", "v", "u range:w:x"));
     }
 
     private Condition condition() {

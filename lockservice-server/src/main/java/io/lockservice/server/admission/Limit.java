@@ -18,7 +18,7 @@ public enum Limit {
             QUOTAS_WATCHES.key(),
             Problem.quotaExceeded(QUOTAS_WATCHES.key(), "this caller has had its share of the replica's watches")),
 
-    /** The paths that ZooKeeper clients watch. */
+    /** The paths that ZooKeeper clients watch, and their logins if they have many. */
     WATCH_BYTES("watchBytes", "this replica has too many watches for its heap"),
 
     /** HTTP requests whose headers are incomplete, or that wait behind another one. */

@@ -10,6 +10,7 @@ import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.config.ConfiguredFile;
+import io.lockservice.server.config.ZooKeeperLogins;
 import io.lockservice.server.security.Identity.Credentials;
 import io.lockservice.server.tls.CommonName;
 import io.lockservice.server.tls.ReplicaTls;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authenticator {
     /** For a cell without authentication. */
-    public static final Authenticator EVERYBODY = new Authenticator(Security.DEFAULT, false, null, null, null);
+    public static final Authenticator EVERYBODY =
+            new Authenticator(Security.DEFAULT, ZooKeeperLogins.DEFAULT, false, null, null, null, List.of());
 
     private static final String SCHEME = "Bearer ";
 
@@ -38,22 +40,28 @@ public final class Authenticator {
     private static final String KNOWN = Identity.class.getName();
 
     private final Security rules;
+    private final ZooKeeperLogins zooKeeper;
     private final boolean hasCertificates;
     private final @Nullable Watched<Tokens> tokens;
     private final @Nullable Jwts jwts;
     private final @Nullable ReplicaTls tls;
+    private final List<Watched<?>> otherFiles;
 
     private Authenticator(
             Security rules,
+            ZooKeeperLogins zooKeeper,
             boolean hasCertificates,
             @Nullable Watched<Tokens> tokens,
             @Nullable Jwts jwts,
-            @Nullable ReplicaTls tls) {
+            @Nullable ReplicaTls tls,
+            List<Watched<?>> otherFiles) {
         this.rules = rules;
         this.hasCertificates = hasCertificates;
         this.tokens = tokens;
         this.jwts = jwts;
         this.tls = tls;
+        this.zooKeeper = zooKeeper;
+        this.otherFiles = otherFiles;
     }
 
     /**
@@ -68,12 +76,23 @@ public final class Authenticator {
                 ? null
                 : new ConfiguredFile(rules.tokens(), "security.tokens").watch(Tokens::parse, changed -> {});
         return new Authenticator(
-                rules, config.isHttps(), tokens, rules.jwt() == null ? null : new Jwts(rules.jwt()), null);
+                rules,
+                config.zooKeeper(),
+                config.isHttps(),
+                tokens,
+                rules.jwt() == null ? null : new Jwts(rules.jwt()),
+                null,
+                List.of());
+    }
+
+    /** An authenticator that reads these files again together with its own. */
+    public Authenticator alsoRefreshing(List<Watched<?>> files) {
+        return new Authenticator(rules, zooKeeper, hasCertificates, tokens, jwts, tls, files);
     }
 
     /** An authenticator that also refuses the certificates that {@code replica} knows as revoked. Both share their files. */
     public Authenticator withoutRevoked(@Nullable ReplicaTls replica) {
-        return new Authenticator(rules, hasCertificates, tokens, jwts, replica);
+        return new Authenticator(rules, zooKeeper, hasCertificates, tokens, jwts, replica, otherFiles);
     }
 
     /** Whether the cell accepts any credentials. */
@@ -92,6 +111,7 @@ public final class Authenticator {
     public boolean couldBe(String principal) {
         return hasCertificates
                 || jwts != null
+                || principal.equals(zooKeeper.plainPrincipal())
                 || (tokens != null && tokens.value().hasOneFor(principal));
     }
 
@@ -114,26 +134,13 @@ public final class Authenticator {
      * @throws ProblemException if the credentials are wrong, or if there are none and the cell needs some
      */
     public @Nullable Identity identify(@Nullable String authorization, @Nullable SSLSession connection) {
-        return identify(authorization, connection, true);
-    }
-
-    /**
-     * Same as {@link #identify(String, SSLSession)} without a token, for a port that asks once for each connection. It notes nothing in the TLS session, because
-     * Java would then send a new session ticket. Some clients take that for the start of a reply, and wait for its rest.
-     */
-    public Identity identifyOnce(@Nullable SSLSession connection) {
-        return Check.present(identify(null, connection, false), "only a token needs a further check");
-    }
-
-    private @Nullable Identity identify(
-            @Nullable String authorization, @Nullable SSLSession connection, boolean remembers) {
         if (!acceptsCredentials()) {
             return Identity.EVERYBODY;
         }
         if (authorization != null) {
             return ofToken(token(authorization));
         }
-        @Nullable Identity known = hasCertificates && connection != null ? ofCertificate(connection, remembers) : null;
+        @Nullable Identity known = hasCertificates && connection != null ? ofCertificate(connection, true) : null;
         if (known != null) {
             return known;
         }
@@ -141,6 +148,29 @@ public final class Authenticator {
             return Identity.EVERYBODY;
         }
         throw refused("this cell needs to know who you are");
+    }
+
+    /**
+     * Who the client of a ZooKeeper port is, which has no tokens. This notes nothing in the TLS session, because Java would then send a new
+     * session ticket. Some clients take that for the start of a reply, and wait for its rest.
+     *
+     * @throws ProblemException if the certificate is wrong, or if there is none and the cell needs one
+     */
+    public Identity identifyZooKeeperClient(@Nullable SSLSession connection) {
+        if (connection == null || CommonName.chainOfPeer(connection).isEmpty()) {
+            String principal = connection != null && zooKeeper.requireCertificate() ? null : zooKeeper.plainPrincipal();
+            if (principal != null) {
+                return new Identity(principal, false, Credentials.NONE, Long.MAX_VALUE);
+            } else if (!areAnonymous()) {
+                throw new ProblemException(
+                        ProblemCode.UNAUTHENTICATED,
+                        connection == null
+                                ? "this cell needs to know who a client is, and ZooKeeper's protocol has no tokens; set zookeeper.plainPrincipal, or tls.http for certificates"
+                                : "it has sent no certificate; give it one of tls.authority, or set zookeeper.requireCertificate to false");
+            }
+        }
+        Identity known = connection == null ? null : ofCertificate(connection, false);
+        return known == null ? Identity.EVERYBODY : known;
     }
 
     /**
@@ -196,7 +226,7 @@ public final class Authenticator {
 
     /** Whether there are files for {@link #refresh} to read. */
     public boolean haveFiles() {
-        return tokens != null || jwts != null;
+        return !files().isEmpty();
     }
 
     /** Reads files again that have changed. Blocks. Call it about once a second, one call at a time. */
@@ -222,7 +252,7 @@ public final class Authenticator {
     }
 
     private List<Watched<?>> files() {
-        List<Watched<?>> files = new ArrayList<>();
+        List<Watched<?>> files = new ArrayList<>(otherFiles);
         if (tokens != null) {
             files.add(tokens);
         }
@@ -255,7 +285,7 @@ public final class Authenticator {
         return identity(found.principal(), Credentials.TOKEN, Long.MAX_VALUE, hash);
     }
 
-    private @Nullable Identity ofCertificate(SSLSession connection, boolean remembers) {
+    private @Nullable Identity ofCertificate(SSLSession connection, boolean isHttp) {
         @Nullable Identity known = (Identity) connection.getValue(KNOWN);
         if (known == null) {
             List<X509Certificate> chain = CommonName.chainOfPeer(connection);
@@ -264,23 +294,23 @@ public final class Authenticator {
                 if (chain.isEmpty() || rules.open()) {
                     return null;
                 }
-                throw refused("the client certificate needs exactly one common name, which is the principal");
+                throw refused("the client certificate needs exactly one common name, which is the principal", isHttp);
             }
             @Nullable String wrong = Principal.problemOfCertificate(name);
             if (wrong != null) {
-                throw refused("the common name of the client certificate " + wrong);
+                throw refused("the common name of the client certificate " + wrong, isHttp);
             }
             long endMs = chain.get(0).getNotAfter().toInstant().toEpochMilli();
             known = new Identity(name, rules.operators().contains(name), Credentials.CERTIFICATE, endMs, "", chain);
-            if (remembers) {
+            if (isHttp) {
                 connection.putValue(KNOWN, known);
             }
         }
         if (known.expiresAtMs() <= System.currentTimeMillis()) {
-            throw refused("the client certificate has expired");
+            throw refused("the client certificate has expired", isHttp);
         }
         if (isRevoked(known)) {
-            throw refused("the client certificate of '" + known.principal() + "' was revoked");
+            throw refused("the client certificate of '" + known.principal() + "' was revoked", isHttp);
         }
         return known;
     }
@@ -299,11 +329,15 @@ public final class Authenticator {
     }
 
     private ProblemException refused(String problem) {
+        return refused(problem, true);
+    }
+
+    private ProblemException refused(String problem, boolean takesTokens) {
         List<String> accepted = new ArrayList<>();
-        if (tokens != null) {
+        if (takesTokens && tokens != null) {
             accepted.add("send Authorization: Bearer with a token of this cell");
         }
-        if (rules.jwt() != null) {
+        if (takesTokens && rules.jwt() != null) {
             accepted.add("send Authorization: Bearer with a JWT from "
                     + rules.jwt().issuer() + " for " + rules.jwt().audience());
         }

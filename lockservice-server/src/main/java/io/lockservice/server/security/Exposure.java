@@ -2,10 +2,13 @@ package io.lockservice.server.security;
 
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
+import io.lockservice.server.config.ZooKeeperLogins;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Decides where a replica listens. If callers cannot authenticate, other machines reach it only if the operator has
@@ -28,6 +31,34 @@ public final class Exposure {
      *     other machines after an upgrade
      */
     public static Member limit(CellConfig config, Member replica, boolean wasOpen) {
+        Member limited = limitAddress(config, replica, wasOpen);
+        reportPlainClients(config, limited);
+        return limited;
+    }
+
+    private static void reportPlainClients(CellConfig config, Member replica) {
+        ZooKeeperLogins rules = config.zooKeeper();
+        List<String> ports = new ArrayList<>();
+        if (replica.zookeeperPlain() != 0) {
+            ports.add(replica.zookeeperPlain() + " (zookeeperPlain, without TLS)");
+        }
+        if (replica.zookeeper() != 0 && !(config.isHttps() && rules.requireCertificate())) {
+            ports.add(replica.zookeeper()
+                    + (config.isHttps() ? " (zookeeper.requireCertificate is false)" : " (without TLS)"));
+        }
+        if (rules.plainPrincipal() != null && !ports.isEmpty()) {
+            LOG.log(
+                    rules.requireSasl() ? Level.INFO : Level.WARNING,
+                    "replica {0}: everybody who reaches {1} at the ZooKeeper port {2}{3} is the principal {4}, because of zookeeper.plainPrincipal",
+                    replica.id(),
+                    replica.listen(),
+                    String.join(" or ", ports),
+                    rules.requireSasl() ? " and logs in by SASL" : "",
+                    rules.plainPrincipal());
+        }
+    }
+
+    private static Member limitAddress(CellConfig config, Member replica, boolean wasOpen) {
         boolean isOpen = config.security().open();
         if (isLoopback(replica.listen())) {
             return replica;

@@ -9,6 +9,7 @@ import io.vertx.core.spi.tls.SslContextFactory;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
@@ -21,19 +22,25 @@ final class HttpsEngine extends SSLEngineOptions {
     private final Supplier<SslContext> current;
     private final byte[] toPlainHttp;
     private final Semaphore handshakes;
+    private final BiConsumer<String, String> onFailure;
 
     /** {@code handshakes} limits how many connections may be in their handshake at the same time. */
-    HttpsEngine(Supplier<SslContext> current, byte[] toPlainHttp, Semaphore handshakes) {
+    HttpsEngine(
+            Supplier<SslContext> current,
+            byte[] toPlainHttp,
+            Semaphore handshakes,
+            BiConsumer<String, String> onFailure) {
         this.current = current;
         this.toPlainHttp = toPlainHttp;
         this.handshakes = handshakes;
+        this.onFailure = onFailure;
         // Signatures take milliseconds, and the event loop also runs the replica.
         setUseWorkerThread(true);
     }
 
     @Override
     public SSLEngineOptions copy() {
-        return new HttpsEngine(current, toPlainHttp, handshakes);
+        return new HttpsEngine(current, toPlainHttp, handshakes, onFailure);
     }
 
     @Override
@@ -75,13 +82,14 @@ final class HttpsEngine extends SSLEngineOptions {
 
         @Override
         protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls, Executor executor) {
-            return new HttpsHandler(newEngine(allocator), executor, toPlainHttp, handshakes);
+            return new HttpsHandler(newEngine(allocator), executor, toPlainHttp, handshakes, onFailure);
         }
 
         @Override
         protected SslHandler newHandler(
                 ByteBufAllocator allocator, String peerHost, int peerPort, boolean startTls, Executor executor) {
-            return new HttpsHandler(newEngine(allocator, peerHost, peerPort), executor, toPlainHttp, handshakes);
+            return new HttpsHandler(
+                    newEngine(allocator, peerHost, peerPort), executor, toPlainHttp, handshakes, onFailure);
         }
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 
@@ -162,9 +163,18 @@ public final class ReplicaTls {
      * @param maxHandshakes how many connections may be in their handshake at the same time. Further ones are closed
      */
     public void secure(NetServerOptions options, byte[] toPlainHttp, int maxHandshakes) {
+        secure(options, toPlainHttp, maxHandshakes, (address, why) -> {});
+    }
+
+    /**
+     * The same, for a server that wants to know of handshakes that fail. {@code onFailure} runs on the connection's event loop. It gets the
+     * client's address, and what is wrong. That is empty if the client has not used TLS at all.
+     */
+    public void secure(
+            NetServerOptions options, byte[] toPlainHttp, int maxHandshakes, BiConsumer<String, String> onFailure) {
         options.setSsl(true)
-                .setSslEngineOptions(
-                        new HttpsEngine(() -> current.value().https(), toPlainHttp, new Semaphore(maxHandshakes)))
+                .setSslEngineOptions(new HttpsEngine(
+                        () -> current.value().https(), toPlainHttp, new Semaphore(maxHandshakes), onFailure))
                 // Vert.x requires a key here, although the engine has its own.
                 // Netty's wrapper is used because that of Vert.x needs SLF4J, which is not in the server's jar.
                 .setKeyCertOptions(KeyCertOptions.wrap(

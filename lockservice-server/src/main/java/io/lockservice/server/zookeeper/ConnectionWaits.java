@@ -6,9 +6,11 @@ import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
+import io.vertx.core.AsyncResult;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,12 @@ final class ConnectionWaits {
         Wait wait = begin();
         long timer = port.vertx().setTimer(delayMs, due -> end(wait, next));
         wait.giveUp = () -> port.vertx().cancelTimer(timer);
+    }
+
+    /** Runs {@code work}, which may block, in a worker thread. */
+    <T extends @Nullable Object> void inWorker(Callable<T> work, Consumer<AsyncResult<T>> next) {
+        Wait wait = begin();
+        port.vertx().executeBlocking(work, false).onComplete(result -> end(wait, () -> next.accept(result)));
     }
 
     private Wait begin() {

@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of one client that need only this replica: reads, and those about watches and logins. */
+/** Answers the requests of one client that need only this replica: reads, and those about watches. */
 final class ReadProcessor {
     /** Java's client takes replies of 1 MiB unless it is told otherwise, so no program needs much more. */
     private static final int MOST_REPLY_BYTES = 8 << 20;
@@ -145,14 +145,7 @@ final class ReadProcessor {
             case OpCode.CHECK_WATCHES, OpCode.REMOVE_WATCHES ->
                 findWatch(in.text(), in.int32(), op == OpCode.REMOVE_WATCHES);
             case OpCode.SET_WATCHES, OpCode.SET_WATCHES_2 -> restoreWatches(in, op == OpCode.SET_WATCHES_2);
-            case OpCode.AUTH -> login(in);
-            case OpCode.WHO_AM_I -> {
-                out.int32(client.logins().ids().size());
-                client.logins()
-                        .ids()
-                        .forEach(id -> out.text(id.scheme())
-                                .text(id.name().substring(0, id.name().indexOf(':'))));
-            }
+            case OpCode.WHO_AM_I -> client.logins().write(out);
             case OpCode.RECONFIG ->
                 throw new ErrorReply(
                         ErrorCode.RECONFIG_DISABLED, Reason.UNSUPPORTED, "a cell has no reconfig; use lockctl members");
@@ -445,15 +438,6 @@ final class ReadProcessor {
             watcher.add(path, kind);
         } else {
             client.send(Notifier.notification(type, path, -1));
-        }
-    }
-
-    private void login(FrameReader in) {
-        in.int32();
-        String scheme = in.text();
-        byte[] secret = in.bytes();
-        if (secret == null || !client.logins().add(scheme, secret)) {
-            throw new ErrorReply(ErrorCode.AUTH_FAILED);
         }
     }
 }

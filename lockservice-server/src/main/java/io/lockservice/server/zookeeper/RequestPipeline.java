@@ -95,7 +95,7 @@ final class RequestPipeline {
     private final ReplyBuffer out;
     private final String session;
     private final SessionLease lease;
-    private final Logins logins = new Logins();
+    private final LoginProcessor logins;
     private final WatchManager.Watcher watcher;
     private final ReadProcessor reads;
     private final WritePipeline writes;
@@ -131,6 +131,7 @@ final class RequestPipeline {
         session = opened.session();
         lease = new SessionLease(
                 waits, session, opened.leaseMs(), opened.remainingMs(), opened.askedNanos(), this::advance);
+        logins = new LoginProcessor(port, waits, caller, in.log());
         watcher = port.watches().new Watcher(this);
         reads = new ReadProcessor(port, this, session, watcher);
         writes = new WritePipeline(
@@ -149,7 +150,7 @@ final class RequestPipeline {
     /** Takes a request. Call {@link #advance} after the last one that has arrived. */
     void received(PendingRequest call) {
         lease.heard();
-        if (call.op() == OpCode.PING) {
+        if (call.op() == OpCode.PING && !(waiting.isEmpty() && logins.takes(OpCode.PING))) {
             // A ping may overtake other requests, so that a client that waits for its rate keeps its connection.
             answerPing(call.xid());
         } else {
@@ -199,7 +200,7 @@ final class RequestPipeline {
 
     private boolean sendWrite() {
         PendingRequest call = waiting.peek();
-        if (call == null || !OpCode.isWrite(call.op()) || !writes.hasRoom()) {
+        if (call == null || !OpCode.isWrite(call.op()) || logins.takes(call.op()) || !writes.hasRoom()) {
             return false;
         }
         WriteRequest write = nextWrite == null ? translate(call) : nextWrite;
@@ -220,7 +221,7 @@ final class RequestPipeline {
         if (call.extraBytes > 0 && !writes.reserve(call)) {
             return null;
         }
-        WriteRequest write = new WriteRequest(call.op(), call.body(), port.znodes(), logins, port.mostParts());
+        WriteRequest write = new WriteRequest(call.op(), call.body(), port.znodes(), logins(), port.mostParts());
         call.extraBytes = Math.max(0, write.extraBytes() - PendingRequest.WRITE_BYTES);
         if (call.extraBytes > 0 && !writes.reserve(call)) {
             return null;
@@ -275,13 +276,15 @@ final class RequestPipeline {
 
     private boolean answerOther() {
         PendingRequest call = waiting.peek();
-        if (call == null || OpCode.isWrite(call.op())) {
+        if (call == null || (OpCode.isWrite(call.op()) && !logins.takes(call.op()))) {
             return false;
         } else if (call.op() == OpCode.CLOSE) {
             lease.end();
             return askLeader(new Request.CloseSession(session, 0), FrameWriter.reply(call.xid(), ErrorCode.OK));
         } else if (!call.isCounted && !isWithinRate(call, caller.count(reads.cost(call)))) {
             return tryLater(RETRY_MS);
+        } else if (logins.takes(call.op())) {
+            return awaitLogin(call);
         } else if (call.op() == OpCode.SYNC) {
             return askLeader(
                     new Request.GetStat(port.znodes().root(), false),
@@ -300,6 +303,17 @@ final class RequestPipeline {
         }
         reply(waiting.remove(), reply);
         return true;
+    }
+
+    /** Returns whether the reply has come at once. */
+    private boolean awaitLogin(PendingRequest call) {
+        isHeld = true;
+        logins.answer(call, reply -> {
+            // ZooKeeper's replies about logins have the zxid 0, because a client restores its watches only after them.
+            finish(waiting.remove(), reply);
+            resume();
+        });
+        return !isHeld;
     }
 
     /** Thousands of clients may list a directory after the same notification. Returns whether the turn has come at once. */
@@ -333,7 +347,11 @@ final class RequestPipeline {
     }
 
     private void reply(PendingRequest call, FrameWriter reply) {
-        send(reply.at(port.notifier().revision()).toBuffer());
+        finish(call, reply.at(port.notifier().revision()));
+    }
+
+    private void finish(PendingRequest call, FrameWriter reply) {
+        send(reply.toBuffer());
         if (isOver) {
             return;
         }
@@ -352,6 +370,7 @@ final class RequestPipeline {
     void close() {
         isOver = true;
         watcher.close();
+        logins.close();
         writes.close();
         reads.dropLists();
         port.stats().countOutstanding(-openCalls);
@@ -375,7 +394,7 @@ final class RequestPipeline {
     }
 
     Logins logins() {
-        return logins;
+        return logins.logins();
     }
 
     void send(Buffer frame) {

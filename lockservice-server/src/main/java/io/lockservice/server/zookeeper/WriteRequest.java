@@ -240,11 +240,11 @@ final class WriteRequest {
             extraBytes += logins.bytes();
         }
         loginBytes += logins.bytes();
-        return new Request.Expect(name, contentWrites, attributeWrites, ZnodeAcl.ATTRIBUTE, oneOf);
+        return new Request.Expect(name, contentWrites, attributeWrites, logins.checkedAttribute(), oneOf);
     }
 
     private String attribute(ZnodeAcl acl) {
-        String attribute = acl.attribute(logins.ids());
+        String attribute = logins.attribute(acl);
         extraBytes += attribute.length();
         return attribute;
     }

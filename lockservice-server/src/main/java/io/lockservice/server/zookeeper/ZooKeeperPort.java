@@ -9,6 +9,8 @@ import io.lockservice.server.admission.Limit;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.Identity;
+import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.Reason;
@@ -27,11 +29,13 @@ import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the connections of ZooKeeper clients. Threading: {@link #close} and {@link #actualPort} on any thread, all else on the replica's event loop. */
@@ -55,9 +59,19 @@ public final class ZooKeeperPort {
      * What the port needs to know.
      *
      * @param release the version of this program
-     * @param listening the address, the port, and TLS if there is any
+     * @param listening the address and the port
+     * @param tls turns on TLS in such options, and tells the consumer of each handshake that fails. Null for no TLS
+     * @param plainPort a further port at that address, without TLS; 0 for none
      */
-    public record Options(String cell, int replicaId, String release, NetServerOptions listening, Settings settings) {}
+    public record Options(
+            String cell,
+            int replicaId,
+            String release,
+            NetServerOptions listening,
+            @Nullable BiConsumer<NetServerOptions, BiConsumer<String, String>> tls,
+            int plainPort,
+            LoginRules logins,
+            Settings settings) {}
 
     /**
      * What all connections of the port share.
@@ -78,12 +92,13 @@ public final class ZooKeeperPort {
             int mostFrameBytes,
             int mostParts,
             ServerStats stats,
+            LoginRules logins,
             PortLog log) {}
 
     private final Options options;
     private final Admission admission;
     private final Context context;
-    private final NetServer server;
+    private final List<NetServer> servers = new ArrayList<>();
     private final PortContext port;
     private final FourLetterWords words;
 
@@ -100,7 +115,6 @@ public final class ZooKeeperPort {
         this.options = options;
         this.admission = admission;
         context = vertx.getOrCreateContext();
-        server = vertx.createNetServer(options.listening().setTcpNoDelay(true));
         ReplicaView replica = admission.replica();
         Znodes znodes = new Znodes(options.cell());
         WatchManager watches = new WatchManager(stats);
@@ -127,6 +141,7 @@ public final class ZooKeeperPort {
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
                 options.settings().getInt(Setting.CALLS_MAX_PARTS),
                 stats,
+                options.logins(),
                 new PortLog(stats, System::nanoTime, LOG::log));
         words = new FourLetterWords(
                 options.release(),
@@ -134,30 +149,45 @@ public final class ZooKeeperPort {
                 () -> new FourLetterWords.Facts(replica.status(), stats, actualPort()));
     }
 
-    /** Starts to listen. Fails if the port cannot be bound. */
+    /** Starts to listen. Fails if a port cannot be bound. */
     public Future<Void> start() {
-        return server.connectHandler(this::accept).listen().transform(listening -> {
-            if (listening.failed()) {
-                NetServerOptions at = options.listening();
-                String message = ListenFailure.message(
-                        at.getHost(),
-                        at.getPort(),
-                        "ZooKeeper clients",
-                        String.valueOf(listening.cause().getMessage()));
-                return Future.failedFuture(new IOException(message, listening.cause()));
-            }
-            long timer = port.vertx().setPeriodic(SWEEP_MS, due -> sweep());
-            // The events of other names move the notifier on too. Otherwise the cell could drop those at its position.
-            Runnable unwatch = port.replica()
-                    .watch(
-                            new Request.ReadEvents(Name.root(options.cell()), true, null, 1),
-                            first -> port.notifier().catchUp());
-            stopWaiting = () -> {
-                port.vertx().cancelTimer(timer);
-                unwatch.run();
-            };
-            return Future.succeededFuture();
+        NetServerOptions plain = new NetServerOptions(options.listening()).setPort(options.plainPort());
+        if (options.tls() != null) {
+            options.tls().accept(options.listening(), this::handshakeFailed);
+        }
+        return listen(options.listening())
+                .compose(first -> options.plainPort() == 0 ? Future.<Void>succeededFuture() : listen(plain))
+                .compose(all -> {
+                    long timer = port.vertx().setPeriodic(SWEEP_MS, due -> sweep());
+                    // The events of other names move the notifier on too. Otherwise the cell could drop those at its
+                    // position.
+                    Runnable unwatch = port.replica()
+                            .watch(
+                                    new Request.ReadEvents(Name.root(options.cell()), true, null, 1),
+                                    first -> port.notifier().catchUp());
+                    stopWaiting = () -> {
+                        port.vertx().cancelTimer(timer);
+                        unwatch.run();
+                    };
+                    return Future.succeededFuture();
+                });
+    }
+
+    private Future<Void> listen(NetServerOptions at) {
+        NetServer server = port.vertx().createNetServer(at.setTcpNoDelay(true));
+        servers.add(server);
+        return server.connectHandler(this::accept).listen().<Void>mapEmpty().recover(cause -> {
+            String message = ListenFailure.message(
+                    at.getHost(), at.getPort(), "ZooKeeper clients", String.valueOf(cause.getMessage()));
+            return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
         });
+    }
+
+    /** {@code why} is empty if the client has not used TLS at all. */
+    private void handshakeFailed(String address, String why) {
+        String plain =
+                "it does not use TLS, which this port has because of tls.http; turn on TLS in the client, or send it to the replica's port zookeeperPlain";
+        report(admission.connect(address, address), new Disconnect(Reason.TLS, why.isEmpty() ? plain : why));
     }
 
     private void failed(RuntimeException mistake) {
@@ -170,14 +200,10 @@ public final class ZooKeeperPort {
         String address = String.valueOf(socket.remoteAddress());
         Caller caller = admission.connect(address, address);
         try {
-            caller = caller.as(admission.authenticator().identifyOnce(socket.sslSession()));
+            caller = caller.as(admission.authenticator().identifyZooKeeperClient(socket.sslSession()));
         } catch (ProblemException refused) {
             caller.refused(refused.problem(), null, new Audited(ErrorReply.AUDIT_ACTION, "connect"), null);
-            report(
-                    caller,
-                    new Disconnect(
-                            Reason.CERTIFICATE,
-                            "it has no valid client certificate, and this port takes no other credentials; see docs/using/zookeeper.md"));
+            report(caller, new Disconnect(Reason.CERTIFICATE, refused.problem().detail()));
             socket.close();
             return;
         }
@@ -191,7 +217,8 @@ public final class ZooKeeperPort {
             socket.close();
             return;
         }
-        if (admission.anonymous().counts(caller.identity())) {
+        if (caller.identity().equals(Identity.EVERYBODY)
+                && admission.anonymous().counts(caller.identity())) {
             admission.anonymous().count(socket.remoteAddress().hostAddress(), "a ZooKeeper client");
         }
         ClientConnection connection = new ClientConnection(this, port, socket, caller, place, --lastLine);
@@ -221,7 +248,7 @@ public final class ZooKeeperPort {
 
     /** The port on which the server listens. Valid only after {@link #start} has succeeded. */
     public int actualPort() {
-        return server.actualPort();
+        return servers.get(0).actualPort();
     }
 
     /** Closes the port and all connections. Their sessions go on at other replicas. */
@@ -231,7 +258,9 @@ public final class ZooKeeperPort {
             stopWaiting.run();
             closeAll(new Disconnect(Reason.STOPPING, "this replica stops; the session goes on at another one"));
             port.log().endPeriods(true);
-            server.close().onComplete(closed);
+            Future.join(servers.stream().map(NetServer::close).toList())
+                    .<Void>mapEmpty()
+                    .onComplete(closed);
         });
         return closed.future();
     }

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Caller;
+import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.config.ZooKeeperLogins;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
+import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Promise;
@@ -93,6 +96,7 @@ final class ReplyBufferTest {
                 1 << 20,
                 1,
                 stats,
+                new LoginRules(ZooKeeperLogins.DEFAULT, new CellConfig.Member(1, "localhost", 1, 2)),
                 new PortLog(stats, System::nanoTime, (level, line) -> {}));
     }
 }

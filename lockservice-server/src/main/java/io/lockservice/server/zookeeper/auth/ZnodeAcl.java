@@ -9,25 +9,34 @@ import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
+import io.lockservice.server.zookeeper.wire.Reason;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * The ACL of a znode, which is one attribute of its node. Each entry is a word such as {@code 5=world:anyone}, followed by a word for each of
  * its permissions, such as {@code r:world:anyone}. So the cell can check a permission with {@link Request.Expect}, at the moment of the
- * write. A node without the attribute is open to all.
+ * write. The word for a permission of a network is a range of addresses, so a write names only its client's address. A node without the
+ * attribute is open to all.
  */
 public record ZnodeAcl(List<Entry> entries) {
     public static final String ATTRIBUTE = Audited.ZNODE_ACL;
     static final String DIGEST = "digest";
+    static final String SASL = "sasl";
+    static final String X509 = "x509";
+    static final String IP = "ip";
 
     private static final int ALL = 31;
     private static final Id ANYONE = new Id("world", "anyone");
     private static final ZnodeAcl OPEN = new ZnodeAcl(List.of(new Entry(ALL, ANYONE)));
-    private static final Pattern ENTRY = Pattern.compile("-?[0-9]{1,9}=[a-z]+:.*");
+    private static final Pattern ENTRY = Pattern.compile("-?[0-9]{1,9}=[a-z0-9]+:.*", Pattern.DOTALL);
+
+    /** A name of a SASL login: any text without a realm, or a Kerberos principal. */
+    private static final Pattern SASL_NAME = Pattern.compile("[^@]*|[^/@]*(/[^/@]*)?@[^/@]*");
 
     /** The refusal by the ACL of a znode. */
     public static final Problem DENIED =
@@ -53,7 +62,15 @@ public record ZnodeAcl(List<Entry> entries) {
         }
 
         String word(Id id) {
-            return letter + ":" + id.word();
+            IpRange network = id.scheme().equals(IP) ? IpRange.of(id.name()) : null;
+            return network == null
+                    ? letter + ":" + id.word()
+                    : Request.Expect.range(wordOf(network.first()), wordOf(network.last()));
+        }
+
+        /** The word of a client with this address, as {@link IpRange} writes it. It is short, because each write has it. */
+        String wordOf(String address) {
+            return letter + address;
         }
 
         /** The word that gives this permission to everybody. */
@@ -106,25 +123,55 @@ public record ZnodeAcl(List<Entry> entries) {
                         .forEach(each -> words.add(each.word(id)));
             }
             if (words.length() > Ledger.MAX_ATTRIBUTE_CHARS) {
-                throw new ErrorReply(ErrorCode.INVALID_ACL);
+                throw invalid("an ACL is longer than a cell can store; use fewer entries, or shorter names");
             }
         }
         return words.toString();
     }
 
     private static List<Id> meantBy(Id id, List<Id> own) {
-        if (id.scheme().equals("auth") && !own.isEmpty()) {
+        if (id.scheme().equals("auth")) {
+            if (own.isEmpty()) {
+                throw invalid(
+                        "an ACL has the scheme auth, but the client has no login; give it a certificate, a SASL login or a digest login");
+            }
             return own;
+        } else if (id.name().length() > Ledger.MAX_ATTRIBUTE_CHARS || !isValid(id)) {
+            // The name may be a password by mistake, so the log does not get it.
+            throw invalid(
+                    "an ACL has an entry of the scheme '" + id.scheme()
+                            + "' that is not valid; a cell takes world:anyone, auth, digest:USER:HASH, sasl:NAME, x509:SUBJECT and ip:NETWORK");
         }
-        int colon = id.name().indexOf(':');
-        boolean isDigest = id.scheme().equals(DIGEST)
-                && colon >= 0
-                && colon == id.name().lastIndexOf(':')
-                && !id.name().endsWith(":");
-        if (isDigest || id.equals(ANYONE)) {
-            return List.of(id);
+        return List.of(id);
+    }
+
+    private static boolean isValid(Id id) {
+        String name = id.name();
+        int colon = name.indexOf(':');
+        return switch (id.scheme()) {
+            case DIGEST -> colon >= 0 && colon == name.lastIndexOf(':') && !name.endsWith(":");
+            case SASL -> SASL_NAME.matcher(name).matches();
+            case X509 -> isSubject(name);
+            case IP -> IpRange.of(name) != null;
+            default -> id.equals(ANYONE);
+        };
+    }
+
+    private static boolean isSubject(String name) {
+        try {
+            var unused = new X500Principal(name);
+            return true;
+        } catch (IllegalArgumentException wrong) {
+            return false;
         }
-        throw new ErrorReply(ErrorCode.INVALID_ACL);
+    }
+
+    private static ErrorReply invalid(String why) {
+        return new ErrorReply(ErrorCode.INVALID_ACL, Reason.ACL, why);
+    }
+
+    boolean namesAddresses() {
+        return entries.stream().anyMatch(entry -> entry.id().scheme().equals(IP));
     }
 
     /** Only who may change an ACL sees the hashes of its passwords. */

@@ -1,4 +1,4 @@
-/** Who a ZooKeeper client is, and what the ACL of a znode allows it. */
+/** The logins of ZooKeeper clients, and the ACLs of znodes. They never change who a client is for the cell's own ACLs and quotas. */
 @NullMarked
 package io.lockservice.server.zookeeper.auth;
 

@@ -2026,7 +2026,7 @@ components:
         attributes: {$ref: '#/components/schemas/Attributes'}
         contentWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
         attributeWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
-        attribute: {type: string, maxLength: 64, description: 'for `expect`: if the node has this attribute, one of its words is in `oneOf`'}
+        attribute: {type: string, maxLength: 64, description: 'for `expect`: if the node has this attribute, one of its words is in `oneOf`. Its word `range:a00:a7f` stands for all words of that length from `a00` to `a7f`'}
         oneOf: {type: array, maxItems: 64, items: {type: string}}
     Attributes:
       type: object

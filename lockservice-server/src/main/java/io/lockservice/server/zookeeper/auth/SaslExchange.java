@@ -1,0 +1,114 @@
+package io.lockservice.server.zookeeper.auth;
+
+import io.lockservice.server.config.ZooKeeperLogins;
+import java.security.PrivilegedActionException;
+import java.security.PrivilegedExceptionAction;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.auth.login.LoginException;
+import javax.security.sasl.AuthorizeCallback;
+import javax.security.sasl.RealmCallback;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One login by SASL. The protocol does not name the mechanism, but only DIGEST-MD5 begins with an empty token.
+ *
+ * <p>Threading: one thread at a time.
+ */
+public final class SaslExchange {
+    private final JaasFile jaas;
+    private final ZooKeeperLogins rules;
+    private @Nullable SaslServer server;
+    private @Nullable KerberosService kerberos;
+    private String claimed = "";
+    private boolean wantsOtherName;
+
+    SaslExchange(JaasFile jaas, ZooKeeperLogins rules) {
+        this.jaas = jaas;
+        this.rules = rules;
+    }
+
+    /** Takes a token of the client, and returns the next one for it, if there is any. Blocks. */
+    public byte @Nullable [] next(byte[] token) throws LoginException {
+        if (server == null) {
+            kerberos = token.length == 0 ? null : jaas.kerberos();
+            if (token.length == 0 && !jaas.hasPasswords()) {
+                throw new LoginException(
+                        "the client uses DIGEST-MD5, but zookeeper.jaasFile has no passwords; let it use Kerberos");
+            } else if (token.length > 0 && kerberos == null) {
+                throw new LoginException(
+                        "the client does not use DIGEST-MD5, and zookeeper.jaasFile has no Krb5LoginModule for Kerberos");
+            }
+        }
+        PrivilegedExceptionAction<byte @Nullable []> step = () -> server().evaluateResponse(token);
+        try {
+            return Subject.doAs(kerberos == null ? null : kerberos.subject(), step);
+        } catch (PrivilegedActionException | RuntimeException failed) {
+            // The JDK's parsers throw unchecked exceptions for some malformed tokens.
+            throw new LoginException(explain(failed));
+        }
+    }
+
+    /** Without a host, the JDK asks no DNS server, and takes the tickets for the principal of the subject. */
+    private SaslServer server() throws SaslException {
+        if (server == null) {
+            server = kerberos == null
+                    ? Sasl.createSaslServer("DIGEST-MD5", "zookeeper", "zk-sasl-md5", null, this::answer)
+                    : Sasl.createSaslServer("GSSAPI", kerberos.name(), null, null, this::answer);
+        }
+        return server;
+    }
+
+    private void answer(Callback[] questions) {
+        for (Callback question : questions) {
+            if (question instanceof RealmCallback realm) {
+                realm.setText(realm.getDefaultText());
+            } else if (question instanceof NameCallback name) {
+                claimed = name.getDefaultName();
+            } else if (question instanceof PasswordCallback asked) {
+                String password = jaas.passwordOf(claimed);
+                asked.setPassword(password == null ? null : password.toCharArray());
+            } else if (question instanceof AuthorizeCallback names) {
+                claimed = names.getAuthenticationID();
+                wantsOtherName = !claimed.equals(names.getAuthorizationID());
+                names.setAuthorized(!wantsOtherName);
+            }
+        }
+    }
+
+    private String explain(Exception failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        if (wantsOtherName) {
+            return "'" + claimed + "' asks for the rights of another user; leave out the authorization id";
+        } else if (kerberos != null) {
+            return "its Kerberos login has failed: " + cause.getMessage()
+                    + "; check the clocks, and the principal and keytab in zookeeper.jaasFile";
+        } else if (claimed.isEmpty()) {
+            return "its token is not one of DIGEST-MD5; a cell takes that mechanism and GSSAPI, see zookeeper.jaasFile";
+        }
+        return jaas.passwordOf(claimed) == null
+                ? "the user '" + claimed + "' is not in zookeeper.jaasFile"
+                : "the password of the user '" + claimed + "' is not that in zookeeper.jaasFile";
+    }
+
+    /** Who the client says it is. Empty if that is not known. */
+    public String claimedName() {
+        return claimed;
+    }
+
+    /** The name of the client in ACLs, or null if it has not proved one yet. */
+    public @Nullable String provedName() {
+        if (server == null || !server.isComplete()) {
+            return null;
+        }
+        return kerberos == null ? claimed : kerberos.nameOf(claimed, rules.removesHost(), rules.removesRealm());
+    }
+}
