@@ -22,6 +22,7 @@
     <module>lockservice-server</module>
     <module>lockservice-client</module>
     <module>lockservice-client/spring-boot-starter</module>
+    <module>lockservice-server/zookeeper/copy</module>
     <module>docs/examples</module>
   </modules>
 

@@ -13,7 +13,7 @@
 
   <artifactId>lockservice-zookeeper-tests</artifactId>
   <name>lockservice-zookeeper-tests</name>
-  <description>Tests the port for ZooKeeper clients against ZooKeeper's own client and server, and copies trees between both.</description>
+  <description>Tests the port for ZooKeeper clients against ZooKeeper's own client and server.</description>
 
   <properties>
     <module.name>io.lockservice.zookeeper</module.name>

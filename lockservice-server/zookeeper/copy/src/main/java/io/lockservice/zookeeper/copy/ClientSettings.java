@@ -1,0 +1,157 @@
+package io.lockservice.zookeeper.copy;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.security.URIParameter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.jspecify.annotations.Nullable;
+
+/** The logins and the TLS of one side, from the files that its programs have already. */
+final class ClientSettings {
+    /** The longest reply. It is below the length that the first bytes of a TLS server would mean to a client without TLS. */
+    private static final int MOST_REPLY_BYTES = 320 << 20;
+
+    private static final String KAFKA_HOST_CHECK = "zookeeper.ssl.endpoint.identification.algorithm";
+
+    /** Kafka's keys, and ZooKeeper's for the same. */
+    private static final Map<String, String> KAFKA_KEYS = Map.ofEntries(
+            Map.entry("zookeeper.ssl.client.enable", ZKClientConfig.SECURE_CLIENT),
+            Map.entry("zookeeper.ssl.keystore.location", "zookeeper.ssl.keyStore.location"),
+            Map.entry("zookeeper.ssl.keystore.password", "zookeeper.ssl.keyStore.password"),
+            Map.entry("zookeeper.ssl.keystore.type", "zookeeper.ssl.keyStore.type"),
+            Map.entry("zookeeper.ssl.truststore.location", "zookeeper.ssl.trustStore.location"),
+            Map.entry("zookeeper.ssl.truststore.password", "zookeeper.ssl.trustStore.password"),
+            Map.entry("zookeeper.ssl.truststore.type", "zookeeper.ssl.trustStore.type"),
+            Map.entry("zookeeper.ssl.enabled.protocols", "zookeeper.ssl.enabledProtocols"),
+            Map.entry("zookeeper.ssl.cipher.suites", "zookeeper.ssl.ciphersuites"),
+            Map.entry("zookeeper.ssl.crl.enable", "zookeeper.ssl.crl"),
+            Map.entry("zookeeper.ssl.ocsp.enable", "zookeeper.ssl.ocsp"),
+            Map.entry(KAFKA_HOST_CHECK, "zookeeper.ssl.hostnameVerification"));
+
+    /** ZooKeeper's client knows only the one JAAS configuration of the process. So that has a section for each side. */
+    private static final Map<String, AppConfigurationEntry[]> SECTIONS = new ConcurrentHashMap<>();
+
+    private final String side;
+    private final ZKClientConfig config = new ZKClientConfig();
+    private final List<String> digests;
+
+    /** {@code side} is {@code source} or {@code target}. */
+    ClientSettings(
+            String side,
+            @Nullable Path properties,
+            @Nullable Path jaas,
+            @Nullable Path digest,
+            Map<String, String> environment) {
+        this.side = side;
+        if (properties != null) {
+            readProperties(properties);
+        }
+        // Only this socket has TLS, and it sends many requests with one system call.
+        config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+        config.setProperty(ZKClientConfig.JUTE_MAXBUFFER, String.valueOf(MOST_REPLY_BYTES));
+        config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, String.valueOf(jaas != null));
+        if (jaas != null) {
+            readJaas(jaas);
+        }
+        String variable = "ZOOKEEPER_" + side.toUpperCase(Locale.ROOT) + "_DIGEST";
+        digests = (digest == null ? environment.getOrDefault(variable, "") : text(digest, "digest"))
+                .lines()
+                .filter(line -> !line.isBlank())
+                .toList();
+        if ((digest != null && digests.isEmpty()) || digests.stream().anyMatch(line -> !line.contains(":"))) {
+            throw Failure.usage((digest == null ? variable : digest) + " must have one user:password in each line.");
+        }
+    }
+
+    private void readProperties(Path file) {
+        Properties all = new Properties();
+        try {
+            all.load(new StringReader(text(file, "config")));
+        } catch (IOException | IllegalArgumentException invalid) {
+            throw Failure.usage(file + " is no file of properties: " + invalid.getMessage());
+        }
+        List<String> keys = all.stringPropertyNames().stream()
+                .filter(key -> key.startsWith("zookeeper."))
+                .toList();
+        if (keys.isEmpty()) {
+            throw Failure.usage(file + " has no key that begins with 'zookeeper.', such as zookeeper.client.secure.");
+        }
+        for (String key : keys) {
+            String value = all.getProperty(key).strip();
+            String known = KAFKA_KEYS.getOrDefault(key, key);
+            // ZooKeeper would read any other word as false, and send the logins and the data without TLS.
+            if (known.equals(ZKClientConfig.SECURE_CLIENT) && !value.matches("(?i)true|false")) {
+                throw Failure.usage(key + " in " + file + " must be true or false, and is '" + value + "'.");
+            }
+            config.setProperty(known, key.equals(KAFKA_HOST_CHECK) ? String.valueOf(!value.isEmpty()) : value);
+        }
+    }
+
+    private void readJaas(Path file) {
+        String section = config.getProperty(
+                ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, ZKClientConfig.LOGIN_CONTEXT_NAME_KEY_DEFAULT);
+        AppConfigurationEntry[] entries;
+        try {
+            entries = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()))
+                    .getAppConfigurationEntry(section);
+        } catch (NoSuchAlgorithmException invalid) {
+            throw Failure.usage(
+                    "--" + side + "-jaas: " + file + " cannot be read as a JAAS file: " + ClientLog.rootCause(invalid));
+        }
+        if (entries == null) {
+            throw Failure.usage(file + " has no section " + section + ". Add it, or name another one with "
+                    + ZKClientConfig.LOGIN_CONTEXT_NAME_KEY + " in the file of --" + side + "-config.");
+        }
+        SECTIONS.put(side, entries);
+        Configuration.setConfiguration(new Configuration() {
+            @Override
+            public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String name) {
+                return SECTIONS.get(name);
+            }
+        });
+        config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, side);
+        // In this mode, which is its default, the client refuses DIGEST-MD5.
+        config.setProperty("zookeeper.fips-mode", config.getProperty("zookeeper.fips-mode", "false"));
+    }
+
+    /** Editors begin a file with a byte order mark, and older files of properties are in Latin-1. */
+    private String text(Path file, String option) {
+        byte[] bytes;
+        try {
+            bytes = Files.readAllBytes(file);
+        } catch (IOException failed) {
+            // The name is left out, because somebody may have given the password in its place.
+            throw Failure.usage("--" + side + "-" + option + " must name a file that can be read ("
+                    + failed.getClass().getSimpleName() + ").");
+        }
+        boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[1] & 0xFE) == 0xFE;
+        String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        return text.contains("\uFFFD")
+                ? new String(bytes, StandardCharsets.ISO_8859_1)
+                : text.replaceFirst("^\uFEFF", "");
+    }
+
+    String side() {
+        return side;
+    }
+
+    ZKClientConfig config() {
+        return config;
+    }
+
+    /** Each is {@code user:password}. */
+    List<String> digests() {
+        return digests;
+    }
+}

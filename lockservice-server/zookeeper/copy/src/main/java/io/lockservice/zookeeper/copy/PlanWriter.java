@@ -1,0 +1,293 @@
+package io.lockservice.zookeeper.copy;
+
+import io.lockservice.zookeeper.copy.Ensemble.Reply;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.data.ACL;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out a plan. Each step begins when the one before has succeeded for all znodes. So wherever the copy stops, no data are under an
+ * ACL that is wider than their own, and the next plan goes on from there.
+ */
+final class PlanWriter {
+    /** Every cell takes a multi of this size, whatever its {@code calls.maxParts}. */
+    private static final int BATCH_OPERATIONS = 128;
+
+    private static final int BATCH_BYTES = 256 << 10;
+    private static final byte[] NO_DATA = {};
+
+    private final Ensemble source;
+    private final Ensemble target;
+    private final Progress progress;
+    private final Window window = new Window();
+    private final String spareName =
+            "/" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
+
+    /** The znodes that are gone from the source, or have another ACL, since the plan was made. The next run copies them. */
+    private final Set<String> skipped = ConcurrentHashMap.newKeySet();
+
+    /** Collects what fits into one multi. */
+    private final class Batch<T> {
+        private final Function<List<T>, CompletableFuture<?>> send;
+        private List<T> items = new ArrayList<>();
+        private long bytes;
+
+        Batch(Function<List<T>, CompletableFuture<?>> send) {
+            this.send = send;
+        }
+
+        void add(T item, long itemBytes) {
+            makeRoom(1, itemBytes);
+            items.add(item);
+            bytes += itemBytes;
+        }
+
+        void makeRoom(int count, long moreBytes) {
+            if (items.size() + count > BATCH_OPERATIONS || bytes + moreBytes > BATCH_BYTES) {
+                flush();
+            }
+        }
+
+        private void flush() {
+            List<T> full = items;
+            if (!full.isEmpty()) {
+                window.start(bytes + (long) Window.REQUEST_BYTES * full.size(), () -> send.apply(full));
+            }
+            items = new ArrayList<>();
+            bytes = 0;
+        }
+
+        void finish() {
+            flush();
+            window.await();
+        }
+    }
+
+    /** A change with the data for its next write. */
+    private record Filled(Change change, byte @Nullable [] data) {}
+
+    private PlanWriter(Ensemble source, Ensemble target, Progress progress) {
+        this.source = source;
+        this.target = target;
+        this.progress = progress;
+    }
+
+    /** Returns the number of znodes that it has left to the next run. */
+    static int write(Plan plan, Ensemble source, Ensemble target, Progress progress) {
+        PlanWriter writer = new PlanWriter(source, target, progress);
+        Collection<Change> changes = plan.changes().values();
+        writer.delete(plan.deletions());
+        writer.setAcls(changes, Change::setsAclFirst, Change::aclMeanwhile);
+        writer.create(changes);
+        writer.raiseCounts(changes);
+        writer.writeData(changes);
+        writer.setAcls(changes, Change::setsAclLast, change -> change.wanted().acl());
+        return writer.skipped.size();
+    }
+
+    private void delete(List<String> paths) {
+        Batch<Op> batch = new Batch<>(this::send);
+        paths.forEach(path ->
+                batch.add(Op.delete(inTarget(path), -1), 3L * inTarget(path).length()));
+        batch.finish();
+    }
+
+    private void setAcls(Collection<Change> changes, Predicate<Change> isDue, Function<Change, List<ACL>> acl) {
+        for (Change change : changes) {
+            if (isDue.test(change) && !skipped.contains(change.path())) {
+                String path = inTarget(change.path());
+                window.start(
+                        0, () -> target.setAcl(path, acl.apply(change)).thenAccept(reply -> check(reply, path, 1)));
+            }
+        }
+        window.await();
+    }
+
+    /** Each znode gets its final ACL at once. If it needs further writes, the last of them brings its data. */
+    private void create(Collection<Change> changes) {
+        Map<Long, List<Change>> levels = changes.stream()
+                .filter(change -> change.old() == null)
+                .collect(Collectors.groupingBy(
+                        change -> change.path()
+                                .chars()
+                                .filter(each -> each == '/')
+                                .count(),
+                        TreeMap::new,
+                        Collectors.toList()));
+        Batch<Change> batch =
+                new Batch<>(some -> fill(some, change -> change.writes() == 0).thenCompose(this::sendCreations));
+        for (List<Change> level : levels.values()) {
+            for (Change change : level) {
+                if (!change.path().equals(Tree.TOP) && skipped.contains(Tree.parent(change.path()))) {
+                    skipped.add(change.path());
+                } else {
+                    batch.add(
+                            change,
+                            bytes(change)
+                                    + (change.writes() == 0
+                                            ? change.wanted().data().length()
+                                            : 0));
+                }
+            }
+            batch.finish();
+        }
+    }
+
+    /** A znode that is alone needs no multi, which could make its request too long. */
+    private CompletableFuture<?> sendCreations(List<Filled> all) {
+        if (all.size() == 1) {
+            Filled only = all.get(0);
+            String path = inTarget(only.change().path());
+            return target.create(path, only.data(), only.change().wanted().acl())
+                    .thenAccept(reply -> check(reply, path, 1));
+        }
+        return send(all.stream()
+                .map(each -> Op.create(
+                        inTarget(each.change().path()),
+                        each.data(),
+                        each.change().wanted().acl(),
+                        CreateMode.PERSISTENT))
+                .toList());
+    }
+
+    private void raiseCounts(Collection<Change> changes) {
+        Batch<Op> batch = new Batch<>(this::send);
+        for (Change change : changes) {
+            if (skipped.contains(change.path()) || (change.writes() <= 1 && change.spareChildren() == 0)) {
+                continue;
+            }
+            String path = inTarget(change.path());
+            long bytes = bytes(change);
+            for (long i = 0; i < change.writes() - 1; i++) {
+                batch.add(Op.setData(path, NO_DATA, (int) (change.firstVersion() + i)), bytes);
+            }
+            String spare = inTarget(change.path() + spareName);
+            for (long i = 0; i < change.spareChildren(); i++) {
+                // Both are in one multi, so the child never exists.
+                batch.makeRoom(2, 2 * bytes);
+                batch.add(Op.create(spare, NO_DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT), bytes);
+                batch.items.add(Op.delete(spare, -1));
+                batch.bytes += bytes;
+            }
+        }
+        batch.finish();
+    }
+
+    private void writeData(Collection<Change> changes) {
+        Batch<Change> batch = new Batch<>(some -> fill(some, change -> true).thenCompose(this::sendData));
+        for (Change change : changes) {
+            if (change.writes() > 0 && !skipped.contains(change.path())) {
+                batch.add(change, bytes(change) + change.wanted().data().length());
+            }
+        }
+        batch.finish();
+    }
+
+    private CompletableFuture<?> sendData(List<Filled> all) {
+        if (all.size() == 1) {
+            Filled only = all.get(0);
+            String path = inTarget(only.change().path());
+            return target.setData(path, only.data(), lastVersion(only.change()))
+                    .thenAccept(reply -> check(reply, path, 1));
+        }
+        // Data that have grown since the plan must not make the multi too long.
+        if (all.stream()
+                        .mapToLong(each -> each.data() == null ? 0 : each.data().length)
+                        .sum()
+                > 2 * BATCH_BYTES) {
+            return CompletableFuture.allOf(
+                    all.stream().map(each -> sendData(List.of(each))).toArray(CompletableFuture<?>[]::new));
+        }
+        return send(all.stream()
+                .map(each -> Op.setData(inTarget(each.change().path()), each.data(), lastVersion(each.change())))
+                .toList());
+    }
+
+    private static int lastVersion(Change change) {
+        return (int) (change.firstVersion() + change.writes() - 1);
+    }
+
+    /**
+     * Reads data from the source again. They may be newer than the plan; the next run then finds a higher version. But they must not go
+     * under an ACL that the source has changed since.
+     */
+    private CompletableFuture<List<Filled>> fill(List<Change> changes, Predicate<Change> needsData) {
+        List<CompletableFuture<Optional<Filled>>> all = changes.stream()
+                .map(change -> needsData.test(change)
+                        ? fill(change)
+                        : CompletableFuture.completedFuture(Optional.of(new Filled(change, NO_DATA))))
+                .toList();
+        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done ->
+                        all.stream().flatMap(each -> each.join().stream()).toList());
+    }
+
+    private CompletableFuture<Optional<Filled>> fill(Change change) {
+        return source.data(source.address().resolve(change.path())).thenApply(reply -> {
+            if (reply.isOk() && change.wanted().stamp().hasAclOf(reply.stat())) {
+                return Optional.of(new Filled(change, reply.value()));
+            }
+            skipped.add(change.path());
+            return Optional.empty();
+        });
+    }
+
+    private CompletableFuture<?> send(List<Op> operations) {
+        if (operations.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return target.multi(operations)
+                .thenAccept(reply -> check(
+                        reply,
+                        operations
+                                .get(Objects.requireNonNullElse(reply.value(), 0))
+                                .getPath(),
+                        operations.size()));
+    }
+
+    private void check(Reply<?> reply, String path, int operations) {
+        String advice = switch (reply.code()) {
+            case OK -> null;
+            // The server deletes an empty container by itself.
+            case NONODE -> throw new Interruption(path + " or its parent has vanished from the target");
+            case NODEEXISTS, BADVERSION, NOTEMPTY -> "Another client writes to the target. Stop it";
+            case QUOTAEXCEEDED -> "Raise the quota that the target's log names, or its heap";
+            case NOAUTH -> "Give the copy's login the permission, in a cell also by the cell's own ACLs";
+            default -> "The target's log may say why. Remove the cause";
+        };
+        if (advice != null) {
+            throw Failure.of("The target has refused to write " + path + ": " + reply.code() + ". " + advice
+                    + ", and repeat the copy. It goes on where it has stopped.");
+        }
+        progress.add(operations);
+    }
+
+    private String inTarget(String path) {
+        return target.address().resolve(path);
+    }
+
+    /** At least what an operation takes without its data. A cell stores each entry of an ACL once more for each of its permissions. */
+    private long bytes(Change change) {
+        long bytes = 64 + 3L * inTarget(change.path()).length();
+        for (ACL entry : change.wanted().acl()) {
+            bytes += 6L * (16 + entry.getId().getId().length());
+        }
+        return bytes;
+    }
+}

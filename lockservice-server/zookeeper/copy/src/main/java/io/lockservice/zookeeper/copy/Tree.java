@@ -1,0 +1,35 @@
+package io.lockservice.zookeeper.copy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The znodes of one side. Their paths are relative: the top is {@link #TOP}, and its child is {@code /child}. A parent sorts before its
+ * children.
+ *
+ * @param znodes those that are not ephemeral and could be read
+ * @param unreadable those that the login may not read. Their children are unknown
+ * @param invalid those whose names only an old ZooKeeper allows
+ */
+record Tree(NavigableMap<String, Znode> znodes, List<String> ephemeral, List<String> unreadable, List<String> invalid) {
+    static final String TOP = "";
+
+    static Tree empty() {
+        return new Tree(new TreeMap<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    }
+
+    /** Not for the top. */
+    static String parent(String path) {
+        return path.substring(0, path.lastIndexOf('/'));
+    }
+
+    /** The zxid of the last write of data or children. */
+    long lastZxid() {
+        return znodes.values().stream()
+                .mapToLong(each -> Math.max(each.stamp().mzxid(), each.stamp().pzxid()))
+                .max()
+                .orElse(0);
+    }
+}
