@@ -2,6 +2,7 @@ package io.lockservice.sim;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.InstanceMark;
+import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -143,6 +144,10 @@ final class Drawn implements Observer, ChosenLog.Reader {
         if (request instanceof Request.Edit edit && state.level().has(Feature.WORD_RANGES)) {
             use(Feature.WORD_RANGES, edit.attributes().getOrDefault("k", "").contains("range:"));
         }
+        use(
+                Feature.LONG_NAMES,
+                applied.reply() instanceof Reply.Written written
+                        && new Name(written.stat().name()).isLong());
         if (request instanceof Request.Acquire acquire && applied.reply() instanceof Reply.Queued) {
             mark(acquire.name().isIn(NamedAcls.DIRECTORY), "wait for a lock below acl");
             mark(acquire.name().isIn(Node.SERVICES), "wait for a lock below services");

@@ -140,7 +140,8 @@ public final class Simulation {
         boolean isRandom = mayAddMore && forPlan.nextBoolean();
         boolean keepsCopies = isRandom && forPlan.nextInt(3) > 0;
         if (isRandom) {
-            clients.addRandom(plan.crowd(), keepsCopies, forPlan);
+            // The seed itself decides, so that the other seeds keep their runs.
+            clients.addRandom(plan.crowd(), keepsCopies, Math.abs(seed) % 4 == 1, forPlan);
         } else if (mayAddMore && hasChunks && forPlan.nextBoolean()) {
             clients.addLoad(forPlan);
         }

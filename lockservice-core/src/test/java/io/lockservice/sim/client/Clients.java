@@ -144,8 +144,8 @@ public final class Clients {
     }
 
     /** Adds clients that send any request. The first one keeps copies if {@code caches}. */
-    public void addRandom(Crowd crowd, boolean caches, SplittableRandom random) {
-        RandomRequests requests = new RandomRequests(random.split());
+    public void addRandom(Crowd crowd, boolean caches, boolean hasLongNames, SplittableRandom random) {
+        RandomRequests requests = new RandomRequests(random.split(), hasLongNames);
         for (int id = 1; id <= 4; id++) {
             String client = "x" + id;
             randoms.add(new RandomClient(

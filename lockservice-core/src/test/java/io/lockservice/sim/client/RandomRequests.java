@@ -46,6 +46,7 @@ final class RandomRequests {
     private static final int NAMES_IN_A_TREE = 60;
 
     private final SplittableRandom random;
+    private final boolean hasLongNames;
     private final List<Name> names = new ArrayList<>(List.of(ACLS.child("x")));
     private final List<Name> rules = new ArrayList<>(List.of(ACLS));
     private final List<Stat> stats = new ArrayList<>();
@@ -63,8 +64,10 @@ final class RandomRequests {
     private long revision;
     private long epoch;
 
-    RandomRequests(SplittableRandom random) {
+    /** With {@code hasLongNames}, the trees are among the znodes, and some of their names are long or deep. */
+    RandomRequests(SplittableRandom random, boolean hasLongNames) {
         this.random = random;
+        this.hasLongNames = hasLongNames;
     }
 
     /** Remembers the numbers and ids in a reply, so that later conditions often hold. */
@@ -294,7 +297,11 @@ final class RandomRequests {
     private Name name() {
         Name known = oneOf(names);
         Name instance = SERVICE.child(oneOf("i", "j"));
-        Name tree = ROOT.child("any" + drawnNames++ / NAMES_IN_A_TREE);
+        Name tree = (hasLongNames ? ROOT.child(Name.ZNODES) : ROOT).child("any" + drawnNames++ / NAMES_IN_A_TREE);
+        if (hasLongNames && oneIn(8)) {
+            String deep = "d/".repeat(Name.MAX_COMPONENTS - 4);
+            return tree.child(oneOf("a".repeat(300), "a".repeat(300) + "/b", deep + "a", deep + "a/b"));
+        }
         return switch (random.nextInt(16)) {
             case 0, 1 -> oneIn(8) ? ACLS : ACLS.child(oneOf("x", "y", "p", "x,y"));
             case 2 ->
