@@ -25,17 +25,25 @@ final class EventCallbacks {
     private final Map<Name, Set<Watch>> ofNode = new HashMap<>();
     private final Map<Name, Set<Watch>> recursive = new HashMap<>();
 
+    private final PathLengths recursiveLengths = new PathLengths();
+
     private record Watch(Request.ReadEvents what, LongConsumer happened) {}
 
     /** Calls {@code happened} after any event that matches {@code what}, until the returned action is run. */
     Runnable add(Request.ReadEvents what, LongConsumer happened) {
         Watch watch = new Watch(what, happened);
         Map<Name, Set<Watch>> index = what.recursive() ? recursive : ofNode;
+        if (what.recursive() && !index.containsKey(what.name())) {
+            recursiveLengths.count(what.name().path(), 1);
+        }
         index.computeIfAbsent(what.name(), name -> new LinkedHashSet<>()).add(watch);
         return () -> {
             Set<Watch> here = index.get(what.name());
             if (here != null && here.remove(watch) && here.isEmpty()) {
                 index.remove(what.name());
+                if (what.recursive()) {
+                    recursiveLengths.count(what.name().path(), -1);
+                }
             }
         };
     }
@@ -62,8 +70,9 @@ final class EventCallbacks {
             if (parent != null) {
                 told.add(ofNode.get(parent), event);
             }
-            for (Name above = name; above != null && !recursive.isEmpty(); above = above.parent()) {
-                told.add(recursive.get(above), event);
+            told.add(recursive.get(name), event);
+            for (String above : recursiveLengths.above(name.path())) {
+                told.add(recursive.get(new Name(above)), event);
             }
         }
         told.calls.forEach(Runnable::run);

@@ -7,24 +7,41 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.server.driver.ReplicaView;
-import java.util.Collection;
-import java.util.TreeSet;
+import io.lockservice.server.zookeeper.wire.FrameWriter;
+import io.lockservice.text.Utf8;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The names of a node's children, read in several turns of the event loop if there are many. The events since the last turn correct what was
- * read before. So the complete list is that of one moment, however often the children change.
+ * read before. So the complete list is that of one moment, however often the children change. It shares the texts of the names with the
+ * state, because a copy of a long list would not fit into the heap.
  */
 final class ChildListing {
     /** How many names one turn reads at most. */
     static final int AT_ONCE = 5_000;
 
     private static final int PAGE = 1_000;
+    private static final Comparator<String> AS_IN_PAGES = Comparator.comparing(Name::new);
 
     private final ReplicaView replica;
     private final Name directory;
-    private final TreeSet<String> names = new TreeSet<>();
+
+    /** The bytes of a name before its last component. */
+    private final int prefixBytes;
+
+    /** What the pages had, in their order, and what has changed in that part of the list since. */
+    private final List<String> listed = new ArrayList<>();
+
+    private final Set<String> added = new HashSet<>();
+    private final Set<String> removed = new HashSet<>();
     private EventPosition seen;
     private long bytes;
 
@@ -34,6 +51,7 @@ final class ChildListing {
     ChildListing(ReplicaView replica, Name directory) {
         this.replica = replica;
         this.directory = directory;
+        this.prefixBytes = Utf8.length(directory.path()) + 1;
         this.seen = EventPosition.after(replica.status().revision());
     }
 
@@ -46,12 +64,13 @@ final class ChildListing {
         if (!followEvents()) {
             return false;
         }
-        for (int left = AT_ONCE; after != null && left > 0; ) {
+        // A page with fewer names has longer ones, and takes as long.
+        for (int left = AT_ONCE; after != null && left > 0; left -= PAGE) {
             Reply.Children page = pages.apply(new Request.ListChildren(directory, PAGE, after));
             for (Stat child : page.children()) {
-                add(child.name());
+                listed.add(child.name());
+                bytes += bytesOf(child.name());
             }
-            left -= page.children().size();
             after = page.next();
         }
         return after == null;
@@ -66,7 +85,7 @@ final class ChildListing {
         if (!(replica.inspect(new Request.ReadEvents(directory, false, seen, AT_ONCE))
                 instanceof Reply.EventPage page)) {
             // The cell no longer has these events.
-            names.clear();
+            List.of(listed, added, removed).forEach(names -> names.clear());
             bytes = 0;
             after = "";
             seen = now;
@@ -74,30 +93,31 @@ final class ChildListing {
         }
         for (Event event : page.events()) {
             String name = event.name();
-            if (name == null || name.equals(directory.path())) {
-                continue;
-            }
-            if (event.type() == Event.Type.NODE_CREATED) {
-                add(name);
-            } else if (event.type() == Event.Type.NODE_DELETED && names.remove(leaf(name))) {
-                bytes -= bytesOf(leaf(name));
+            boolean isCreated = event.type() == Event.Type.NODE_CREATED;
+            if (name != null && (isCreated || event.type() == Event.Type.NODE_DELETED) && isRead(name)) {
+                correct(name, isCreated);
             }
         }
         seen = page.end();
         return page.complete();
     }
 
-    private void add(String name) {
-        String leaf = leaf(name);
-        bytes += names.add(leaf) ? bytesOf(leaf) : 0;
+    /** Whether this is a child that no further page will have. */
+    private boolean isRead(String name) {
+        return !name.equals(directory.path())
+                && (after == null || new Name(name).compareTo(directory.child(after)) <= 0);
     }
 
-    private String leaf(String name) {
-        return name.substring(directory.path().length() + 1);
+    private void correct(String name, boolean exists) {
+        boolean isListed = Collections.binarySearch(listed, name, AS_IN_PAGES) >= 0;
+        Set<String> corrections = isListed ? removed : added;
+        if (exists == isListed ? corrections.remove(name) : corrections.add(name)) {
+            bytes += exists ? bytesOf(name) : -bytesOf(name);
+        }
     }
 
-    private static int bytesOf(String leaf) {
-        return Integer.BYTES + leaf.length();
+    private int bytesOf(String name) {
+        return Integer.BYTES + Utf8.length(name) - prefixBytes;
     }
 
     /** Whether all pages are read. */
@@ -105,12 +125,19 @@ final class ChildListing {
         return after == null;
     }
 
-    Collection<String> names() {
-        return names;
-    }
-
-    /** About the length of the names in a reply. */
+    /** The length of the names in a reply. */
     long bytes() {
         return bytes;
+    }
+
+    /** Writes the complete list. It must not advance any more. */
+    void write(FrameWriter out) {
+        int start = directory.path().length() + 1;
+        out.texts(
+                listed.size() - removed.size() + added.size(),
+                bytes,
+                Stream.concat(listed.stream().filter(name -> !removed.contains(name)), added.stream())
+                        .map(name -> name.substring(start))
+                        .iterator());
     }
 }

@@ -168,8 +168,7 @@ final class Notifier {
                 | WatchManager.RECURSIVE
                 | (type == DELETED ? WatchManager.CHILDREN : 0);
         Set<RequestPipeline> clients = new LinkedHashSet<>(watches.fire(path, kinds));
-        for (String above = path; !above.equals("/"); ) {
-            above = Znodes.parent(above);
+        for (String above : watches.watchedAbove(path)) {
             clients.addAll(watches.fire(above, WatchManager.RECURSIVE));
         }
         clients.removeIf(client -> !mayRead(client, event.stat())

@@ -3,7 +3,6 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -23,8 +22,8 @@ import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;
 import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.text.Utf8;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the requests of one client that need only this replica: reads, and those about watches. */
 final class ReadProcessor {
-    /** Java's client takes replies of 1 MiB unless it is told otherwise, so no program needs much more. */
-    private static final int MOST_REPLY_BYTES = 8 << 20;
-
-    private static final Problem TOO_LONG = new Problem(
-            ProblemCode.CONTENT_TOO_LARGE,
-            "a reply to a ZooKeeper client would have more than 8 MiB; read less at once");
+    /** The data that a multi reads are copied at once. Java's client takes replies of 1 MiB unless it is told otherwise. */
+    private static final int MOST_DATA_BYTES = 8 << 20;
 
     private static final int PAGE = 1_000;
 
@@ -48,7 +43,7 @@ final class ReadProcessor {
     /** A request lists this many names without waiting for its turn. */
     private static final int FEW_NAMES = 32;
 
-    /** The heap for a usual name in a {@link ChildListing}. */
+    /** The heap for a usual name that a list keeps, also after its node has gone. */
     private static final int NAME_BYTES = 120;
 
     /** Stands for a read that has to wait for the chunks of a large change, for room, or for its own next page. */
@@ -73,6 +68,9 @@ final class ReadProcessor {
 
     private String after = "";
     private final Map<String, ChildListing> listings = new HashMap<>();
+    private List<String> ephemerals = new ArrayList<>(0);
+    private long ephemeralBytes;
+    private String ephemeralsAfter = "";
     private final FairLimiter.Part room;
     private int allowedNames = FEW_NAMES;
     private int wantedNames;
@@ -155,7 +153,12 @@ final class ReadProcessor {
 
     /** Writes a result once it fits into the tenant's share of the memory for replies. */
     private void write(Consumer<FrameWriter> result, FrameWriter out) {
-        if (!caller.hasRoomForReply(replyBytes)) {
+        if (replyBytes > Integer.MAX_VALUE - RESULT_BYTES * (mostParts + 1L)) {
+            throw new ErrorReply(
+                    ErrorCode.MARSHALLING_ERROR,
+                    Reason.REPLY_SIZE,
+                    "the protocol allows no reply of more than 2 GiB; read the list page by page with lockctl ls");
+        } else if (!caller.hasRoomForReply(replyBytes)) {
             wantedBytes = replyBytes;
             dropLists();
             throw new Later();
@@ -165,7 +168,7 @@ final class ReadProcessor {
 
     /** Whether the request waits for memory, after {@link #answer} has returned null. */
     boolean waitsForMemory() {
-        return wantedBytes > 0 || (mostListedNames > 0 && listings.isEmpty());
+        return wantedBytes > 0 || (mostListedNames > 0 && listedNames == 0);
     }
 
     /** The reply of the cell, or null if the node does not exist. */
@@ -223,20 +226,24 @@ final class ReadProcessor {
 
     private Consumer<FrameWriter> children(String path, boolean watches, boolean withStat) {
         Stat stat = readable(find(path, false)).stat();
-        Collection<String> names = stat.childCount() == 0 ? List.of() : list(stat);
+        ChildListing names = stat.childCount() == 0 ? null : list(stat);
         if (watches) {
             watcher.add(path, WatchManager.CHILDREN);
         }
         replyBytes += RESULT_BYTES;
         return out -> {
-            out.texts(names);
+            if (names == null) {
+                out.int32(0);
+            } else {
+                names.write(out);
+            }
             if (withStat) {
                 Znodes.stat(out, stat);
             }
         };
     }
 
-    private Collection<String> list(Stat directory) {
+    private ChildListing list(Stat directory) {
         ChildListing listing = listings.get(directory.name());
         int names = listing != null && listing.isRead() ? 0 : Math.min(directory.childCount(), ChildListing.AT_ONCE);
         if (names > allowedNames) {
@@ -252,13 +259,13 @@ final class ReadProcessor {
         }
         boolean isComplete =
                 listing.advance(page -> (Reply.Children) Check.present(read(page), "the node is still there"));
-        checkSize(listing.bytes());
+
         if (!isComplete) {
             wantedNames = ChildListing.AT_ONCE;
             throw new Later();
         }
         replyBytes += listing.bytes();
-        return listing.names();
+        return listing;
     }
 
     /** Long lists stay in the heap between turns. A request never waits for room while it has some, because others may wait for that. */
@@ -289,14 +296,12 @@ final class ReadProcessor {
     /** Gives back the room of the lists. The request begins them again if it goes on. */
     void dropLists() {
         listings.clear();
+        // A reply that is going out may still have the old list.
+        ephemerals = ephemerals.isEmpty() ? ephemerals : new ArrayList<>(0);
+        ephemeralBytes = 0;
+        ephemeralsAfter = "";
         listedNames = 0;
         room.giveAll();
-    }
-
-    private void checkSize(long bytes) {
-        if (bytes > MOST_REPLY_BYTES) {
-            throw new ErrorReply(ErrorCode.MARSHALLING_ERROR, Reason.REPLY_SIZE, TOO_LONG.detail());
-        }
     }
 
     private void acl(String path, FrameWriter out) {
@@ -331,7 +336,9 @@ final class ReadProcessor {
             throw ErrorReply.reported(caller, WriteRequest.TOO_LARGE, null);
         }
         List<Consumer<FrameWriter>> results = new ArrayList<>();
+        long dataBytes = 0;
         for (Part part : parts) {
+            long before = replyBytes;
             try {
                 Consumer<FrameWriter> result = part.op() == OpCode.GET_DATA
                         ? data(part.path(), part.watches())
@@ -341,7 +348,13 @@ final class ReadProcessor {
                 client.log().refused(refusal);
                 results.add(out -> out.failedPart(refusal.code()));
             }
-            checkSize(replyBytes);
+            dataBytes += part.op() == OpCode.GET_DATA ? replyBytes - before : 0;
+            if (dataBytes > MOST_DATA_BYTES) {
+                throw new ErrorReply(
+                        ErrorCode.MARSHALLING_ERROR,
+                        Reason.REPLY_SIZE,
+                        "a multi reads more than 8 MiB of data, and no setting changes that limit; split it");
+            }
         }
         return out -> {
             results.forEach(result -> result.accept(out));
@@ -362,18 +375,27 @@ final class ReadProcessor {
         return done;
     }
 
+    /** Reads one page in each turn. The session creates nothing meanwhile, because its requests have an order. */
     private Consumer<FrameWriter> ephemerals(String prefix) {
-        Reply.SessionDetail detail =
-                (Reply.SessionDetail) Check.present(read(new Request.GetSession(session)), "a session is no node");
-        List<String> paths = new ArrayList<>();
-        for (String name : detail.ephemerals()) {
+        Reply.SessionDetail page = (Reply.SessionDetail) Check.present(
+                read(new Request.GetSession(session, ChildListing.AT_ONCE, ephemeralsAfter)), "a session is no node");
+        takeRoom(page.ephemerals().size());
+        for (String name : page.ephemerals()) {
             String path = znodes.path(name);
             if (path != null && (prefix.isBlank() || path.startsWith(prefix))) {
-                paths.add(path);
-                replyBytes += Integer.BYTES + path.length();
+                ephemerals.add(name);
+                ephemeralBytes += Integer.BYTES + Utf8.length(path);
             }
         }
-        return out -> out.texts(paths);
+        String next = Check.present(page.part(), "a page says where it ends").next();
+        if (next != null) {
+            ephemeralsAfter = next;
+            throw new Later();
+        }
+        replyBytes += RESULT_BYTES + ephemeralBytes;
+        List<String> names = ephemerals;
+        return out -> out.texts(
+                names.size(), ephemeralBytes, names.stream().map(znodes::path).iterator());
     }
 
     private void findWatch(String path, int type, boolean removes) {

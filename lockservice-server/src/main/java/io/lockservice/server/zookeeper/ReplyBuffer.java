@@ -1,15 +1,19 @@
 package io.lockservice.server.zookeeper;
 
+import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.ReplyMemory;
+import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.wire.Disconnect;
+import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.Reason;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What goes to one client. It is gathered, so that many replies take one system call, and it counts until the client has taken it. */
 final class ReplyBuffer {
@@ -32,6 +36,12 @@ final class ReplyBuffer {
     private long bytes;
     private boolean isOver;
 
+    /** The reply that goes out piece by piece, as the client takes it. The gathered frames come after it. */
+    private @Nullable FrameWriter longReply;
+
+    /** The frames before the long reply, until a flush has begun to send it. */
+    private @Nullable List<Buffer> beforeLongReply;
+
     /** When it became full, or the client last took something from it while it was. */
     private long progressNanos;
 
@@ -50,6 +60,20 @@ final class ReplyBuffer {
                 new Disconnect(
                         Reason.UNREAD_REPLIES,
                         "the client does not read its replies and notifications; check the client, or give the replica more heap (-Xmx)"));
+    }
+
+    /** Adds a reply. Call it only if there was room after the last one. */
+    void add(FrameWriter reply) {
+        if (!reply.isLong()) {
+            add(reply.toBuffer());
+        } else if (!isOver) {
+            Check.that(longReply == null, "a long reply leaves no room for the next");
+            progressNanos = isFull() ? progressNanos : System.nanoTime();
+            longReply = reply;
+            beforeLongReply = takeGathered();
+            port.stats().countSent();
+            room.waits(reply.length());
+        }
     }
 
     void add(Buffer frame) {
@@ -75,7 +99,7 @@ final class ReplyBuffer {
     }
 
     boolean isFull() {
-        return bytes >= FULL_BYTES;
+        return bytes >= FULL_BYTES || longReply != null;
     }
 
     /** Cuts off a client that has taken nothing from a full buffer since then. Others may wait for its memory. */
@@ -86,12 +110,35 @@ final class ReplyBuffer {
     }
 
     void flush() {
-        List<Buffer> all = List.copyOf(gathered);
-        gathered.clear();
-        all.forEach(this::write);
+        List<Buffer> before = beforeLongReply;
+        if (longReply == null) {
+            takeGathered().forEach(frames -> write(frames, () -> {}));
+        } else if (before != null) {
+            beforeLongReply = null;
+            before.forEach(frames -> write(frames, () -> {}));
+            writePiece();
+        }
     }
 
-    private void write(Buffer frames) {
+    private List<Buffer> takeGathered() {
+        List<Buffer> all = List.copyOf(gathered);
+        gathered.clear();
+        return all;
+    }
+
+    private void writePiece() {
+        Buffer piece = longReply == null ? null : longReply.nextPiece();
+        if (piece == null) {
+            longReply = null;
+            onRoom.run();
+            return;
+        }
+        bytes += piece.length() + WRITE_BYTES;
+        room.waits(WRITE_BYTES);
+        write(piece, () -> LoopThrottler.afterSockets(this::writePiece));
+    }
+
+    private void write(Buffer frames, Runnable next) {
         int length = frames.length() + WRITE_BYTES;
         // A write says only when it is complete, so a long one would hide the progress of a slow client.
         int at = 0;
@@ -108,6 +155,7 @@ final class ReplyBuffer {
                 // A later turn, so that one client with many reads does not keep the event loop.
                 port.vertx().runOnContext(later -> onRoom.run());
             }
+            next.run();
         });
     }
 
@@ -120,6 +168,8 @@ final class ReplyBuffer {
     /** The connection has ended. */
     void close() {
         isOver = true;
+        longReply = null;
+        beforeLongReply = null;
         gathered.clear();
         room.gone();
     }

@@ -351,7 +351,7 @@ final class RequestPipeline {
     }
 
     private void finish(PendingRequest call, FrameWriter reply) {
-        send(reply.toBuffer());
+        out.add(reply);
         if (isOver) {
             return;
         }

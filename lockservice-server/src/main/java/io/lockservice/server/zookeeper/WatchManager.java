@@ -2,6 +2,7 @@ package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.admission.Limit;
+import io.lockservice.server.driver.PathLengths;
 import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.Reason;
@@ -29,6 +30,7 @@ final class WatchManager {
     /** By kind, so that an event visits only the watchers that it concerns. */
     private final Map<Watched, Set<Watcher>> watchers = new HashMap<>();
 
+    private final PathLengths recursiveLengths = new PathLengths();
     private final ServerStats stats;
 
     private record Watched(String path, int kind) {}
@@ -69,6 +71,9 @@ final class WatchManager {
 
                 stats.countWatches(1);
             }
+            if (kind == RECURSIVE && !has(path, RECURSIVE)) {
+                recursiveLengths.count(path, 1);
+            }
             paths.merge(path, kind, (had, more) -> had | more);
             watchers.computeIfAbsent(new Watched(path, kind), first -> new LinkedHashSet<>(2))
                     .add(this);
@@ -98,6 +103,9 @@ final class WatchManager {
                             new Watched(path, kind), (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
                 }
             }
+            if ((had & kinds & RECURSIVE) != 0) {
+                recursiveLengths.count(path, -1);
+            }
             if ((had & ~kinds) != 0) {
                 paths.put(path, had & ~kinds);
                 return;
@@ -124,6 +132,11 @@ final class WatchManager {
 
     boolean isEmpty() {
         return watchers.isEmpty();
+    }
+
+    /** The paths above {@code path} that may have a recursive watch. */
+    List<String> watchedAbove(String path) {
+        return recursiveLengths.above(path);
     }
 
     /** The clients with a watch of one of these kinds at {@code path}. Ends those that notify only once. */

@@ -3,12 +3,15 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.api.Content;
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
 import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
+import io.lockservice.text.Utf8;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +69,22 @@ final class Znodes {
     /** Same as {@link #find}, but throws {@code otherwise}. */
     Name name(String path, ErrorCode otherwise) {
         Name name = find(path);
-        if (name == null) {
+        if (name == null && otherwise == ErrorCode.BAD_ARGUMENTS && isBeyondLimits(path)) {
+            throw ErrorReply.of(new Problem(
+                    ProblemCode.BAD_NAME,
+                    "with " + root + ", a path has at most " + Name.MAX_ZNODE_BYTES + " bytes and "
+                            + Name.MAX_ZNODE_COMPONENTS
+                            + " components, and no setting changes that; use a shorter one than " + path));
+        } else if (name == null) {
             throw new ErrorReply(otherwise);
         }
         return name;
+    }
+
+    private boolean isBeyondLimits(String path) {
+        String name = root.path() + path;
+        return Utf8.length(name) > Name.MAX_ZNODE_BYTES
+                || name.chars().filter(each -> each == '/').count() > Name.MAX_ZNODE_COMPONENTS;
     }
 
     /** The path of a node, or null if it is no znode. */

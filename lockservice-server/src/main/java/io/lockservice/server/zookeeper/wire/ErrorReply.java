@@ -40,6 +40,10 @@ public final class ErrorReply extends RuntimeException {
 
     /** The words of the cell, and the setting if they lack it. */
     static String explain(Problem problem) {
+        Problem.Extras extras = problem.extras() instanceof Problem.InOperation part ? part.extras() : problem.extras();
+        if (extras instanceof Problem.Limit) {
+            return problem.detail() + " (files.maxContentBytes)";
+        }
         return problem.extras() instanceof Problem.Quota quota
                         && !problem.detail().contains(quota.quota())
                 ? problem.detail() + " (" + quota.quota() + ")"

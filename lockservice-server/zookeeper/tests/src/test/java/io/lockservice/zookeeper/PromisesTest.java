@@ -292,13 +292,10 @@ class PromisesTest {
                     Code.UNIMPLEMENTED,
                     wire.create("/zookeeper/quota/app", "", CreateMode.PERSISTENT)
                             .code());
+
             assertEquals(
                     Code.BADARGUMENTS,
-                    wire.create("/large", "x".repeat(300_000), CreateMode.PERSISTENT)
-                            .code());
-            assertEquals(
-                    Code.BADARGUMENTS,
-                    wire.create("/" + "x".repeat(300), "", CreateMode.PERSISTENT)
+                    wire.create("/" + "x".repeat(17_000), "", CreateMode.PERSISTENT)
                             .code());
             assertEquals(
                     Code.OK, wire.create("/small", "", CreateMode.PERSISTENT).code());
