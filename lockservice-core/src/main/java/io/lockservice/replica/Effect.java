@@ -50,8 +50,15 @@ public sealed interface Effect {
     /**
      * Notify watches: these events were applied, in order. If {@code replaced} is true, a checkpoint replaced the whole
      * state, and anything may have changed.
+     *
+     * @param endedSessions the sessions that have ended. Only an expiry has an event
      */
-    record Happened(List<Event> events, boolean replaced) implements Effect {}
+    record Happened(List<Event> events, boolean replaced, List<String> endedSessions) implements Effect {
+        /** No session is known to have ended. */
+        public Happened(List<Event> events, boolean replaced) {
+            this(events, replaced, List.of());
+        }
+    }
 
     /** The members of the cell changed. They are the peers from now on. */
     record Reconfigured(Configuration configuration) implements Effect {}

@@ -110,6 +110,8 @@ public final class Replica {
     /** The events of the current step. */
     private final List<Event> happened = new ArrayList<>();
 
+    private final List<String> endedSessions = new ArrayList<>();
+
     /** Whether the constructor has finished. Nobody waits for the events that the journal repeats before that. */
     private boolean isRecovered;
 
@@ -218,8 +220,9 @@ public final class Replica {
         term.endStep();
         checkpoints.advance(nanos);
         outbox.release();
-        if (!happened.isEmpty()) {
-            outbox.add(new Effect.Happened(List.copyOf(happened), false));
+        if (!happened.isEmpty() || !endedSessions.isEmpty()) {
+            outbox.add(new Effect.Happened(List.copyOf(happened), false, List.copyOf(endedSessions)));
+            endedSessions.clear();
             happened.clear();
         }
         if (checks) {
@@ -401,6 +404,7 @@ public final class Replica {
             term.applied(command, applied);
             if (isRecovered) {
                 happened.addAll(applied.events());
+                endedSessions.addAll(applied.ended());
             }
             elapsed.note(command, applied, state);
             digests.applied(command);

@@ -29,6 +29,7 @@ public final class Totals {
 
     private static final class Total {
         private int nodes;
+        private int owned;
         private long contentBytes;
     }
 
@@ -36,34 +37,40 @@ public final class Totals {
     void changed(@Nullable Node before, @Nullable Node after) {
         int nodes = (after == null ? 0 : 1) - (before == null ? 0 : 1);
         long bytes = bytes(after) - bytes(before);
-        if (nodes == 0 && bytes == 0) {
+        int owned = owned(after) - owned(before);
+        if (nodes == 0 && bytes == 0 && owned == 0) {
             return;
         }
         Node node = Check.present(after == null ? before : after, "one of both nodes");
-        add(all, nodes, bytes);
+        add(all, nodes, owned, bytes);
         if (Node.isInstanceOfService(node.name())) {
             InstanceMark mark = InstanceMark.of(node.name());
             instances += mark == null ? nodes : 0;
             drains += mark == InstanceMark.DRAIN ? nodes : 0;
             checkHeaders += mark == InstanceMark.HEADERS ? nodes : 0;
         }
-        add(below, directory(node.name()), nodes, bytes);
+        add(below, directory(node.name()), nodes, owned, bytes);
         if (!node.creator().isEmpty()) {
-            add(created, node.creator(), nodes, bytes);
+            add(created, node.creator(), nodes, owned, bytes);
         }
     }
 
-    private static void add(Map<String, Total> totals, String key, int nodes, long bytes) {
+    private static void add(Map<String, Total> totals, String key, int nodes, int owned, long bytes) {
         Total total = totals.computeIfAbsent(key, none -> new Total());
-        add(total, nodes, bytes);
+        add(total, nodes, owned, bytes);
         if (total.nodes == 0) {
             totals.remove(key);
         }
     }
 
-    private static void add(Total total, int nodes, long bytes) {
+    private static void add(Total total, int nodes, int owned, long bytes) {
         total.nodes += nodes;
+        total.owned += owned;
         total.contentBytes += bytes;
+    }
+
+    private static int owned(@Nullable Node node) {
+        return node == null || node.owner() == null ? 0 : 1;
     }
 
     private static long bytes(@Nullable Node node) {
@@ -89,6 +96,12 @@ public final class Totals {
     public int nodesAround(Name name) {
         Total total = below.get(directory(name));
         return total == null ? 0 : total.nodes;
+    }
+
+    /** How many of these nodes belong to a session. */
+    public int ownedAround(Name name) {
+        Total total = below.get(directory(name));
+        return total == null ? 0 : total.owned;
     }
 
     /** The length of the contents in the {@link #directory} of {@code name}. */

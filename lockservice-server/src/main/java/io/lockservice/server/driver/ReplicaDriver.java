@@ -13,6 +13,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.Totals;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
@@ -94,6 +95,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final EventCallbacks watches = new EventCallbacks();
     private final RevisionWaits revisionWaits = new RevisionWaits();
     private Runnable afterStep = () -> {};
+    private Consumer<List<String>> sessionsEnded = sessions -> {};
     private List<Input> inbox = new ArrayList<>();
 
     /** Calls whose clients have disconnected since the last iteration. */
@@ -413,6 +415,18 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
+    public void onSessionsEnded(Consumer<List<String>> action) {
+        sessionsEnded = action;
+    }
+
+    @Override
+    public Size sizeOf(Name directory) {
+        Totals totals = replica.state().usage().totals();
+        return new Size(
+                totals.nodesAround(directory), totals.ownedAround(directory), totals.contentBytesAround(directory));
+    }
+
+    @Override
     public ReplicaStatus status() {
         return status;
     }
@@ -607,6 +621,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             } else if (effect instanceof Effect.OfCheckpoints ofCheckpoints) {
                 carryOut(ofCheckpoints);
             } else if (effect instanceof Effect.Happened now) {
+                sessionsEnded.accept(now.endedSessions());
                 if (now.replaced()) {
                     watches.everything();
                 } else {

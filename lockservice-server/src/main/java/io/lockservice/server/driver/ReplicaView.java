@@ -8,6 +8,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.replica.ReplicaStatus;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What a port may learn of its replica without a call of a client.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #inspect}, {@link #mayRead},
- * {@link #entryPoints}, {@link #contentOf}, {@link #originOf} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * {@link #entryPoints}, {@link #contentOf}, {@link #originOf}, {@link #sizeOf}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaView {
     /** Reads the state of this replica with all rights. Null if the read has to wait for a large change. */
@@ -62,6 +63,17 @@ public interface ReplicaView {
     /** Where a session was opened; null if this replica does not have it, or not yet. */
     default @Nullable SessionOrigin originOf(String session) {
         return SessionOrigin.UNKNOWN;
+    }
+
+    /** Sets the one action that gets the sessions whose end this replica has applied. A fetched checkpoint ends sessions without it. */
+    default void onSessionsEnded(Consumer<List<String>> action) {}
+
+    /** A directory with all that is below it. {@code ephemerals} are the nodes that belong to a session. */
+    record Size(int nodes, int ephemerals, long contentBytes) {}
+
+    /** The size of a child of the cell's root. */
+    default Size sizeOf(Name directory) {
+        return new Size(0, 0, 0);
     }
 
     /** The status of the replica after its last step, which is at most an eighth of a second ago. Any thread. */

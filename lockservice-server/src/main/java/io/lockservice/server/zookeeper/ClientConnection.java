@@ -61,6 +61,7 @@ final class ClientConnection {
     private final FairLimiter.Part place;
     private final FairLimiter.Part memory;
     private final FairLimiter.Part pausedMemory;
+    private final ConnectionStats stats = new ConnectionStats();
     private final long openedNanos = System.nanoTime();
 
     /** The frames that a client sends before it has its session. */
@@ -86,6 +87,7 @@ final class ClientConnection {
     private boolean waitsForMemory;
     private boolean isReadingPaused;
     private boolean hasPingTimer;
+
     private boolean isClosed;
 
     /** {@code place} counts this connection until it ends. {@code line} differs from that of all other connections. */
@@ -147,6 +149,7 @@ final class ClientConnection {
     }
 
     private void read(Buffer bytes) {
+
         int at = 0;
         while (!isClosed && !waitsForMemory && at < bytes.length()) {
             if (frame == null) {
@@ -172,10 +175,13 @@ final class ClientConnection {
 
     /** Returns false if {@code length} is a four-letter word. */
     private boolean beginFrame(int length) {
-        String answer = handshake == null ? server.answer(length) : null;
+        String answer = handshake == null ? server.answer(length, caller) : null;
         if (answer != null) {
+            socket.handler(lineEnd -> {});
             out.add(Buffer.buffer(answer));
-            out.end(Disconnect.BY_CLIENT);
+            out.flush();
+            // A list of clients may be longer than the socket takes at once.
+            socket.write(Buffer.buffer()).onComplete(sent -> close(Disconnect.BY_CLIENT));
             return false;
         } else if (handshake == null && (length < 0 || length > MOST_FIRST_BYTES)) {
             throw new Disconnect(
@@ -243,6 +249,7 @@ final class ClientConnection {
 
     private void received(byte[] whole) {
         port.stats().countReceived();
+        stats.countReceived();
         if (pipeline != null) {
             pipeline.received(new PendingRequest(whole));
         } else if (handshake != null) {
@@ -259,7 +266,8 @@ final class ClientConnection {
 
     private void handshakeEnded(Handshake.@Nullable Opened opened) {
         Handshake done = Check.present(handshake, "the handshake that has ended");
-        if (opened == null) {
+        // The session may have ended since the leader answered.
+        if (opened == null || !port.hasSession(opened.session())) {
             out.add(done.reply(0));
             out.end(
                     new Disconnect(
@@ -272,7 +280,7 @@ final class ClientConnection {
         session = opened.session();
         log.session(SessionCredentials.numberOf(opened.session()));
         server.opened(this, opened.session());
-        out.add(done.reply(begun.lease().timeoutMs()));
+        begun.send(done.reply(begun.lease().timeoutMs()));
         begun.lease().heard();
         early.forEach(begun::received);
         early.clear();
@@ -366,6 +374,34 @@ final class ClientConnection {
                         : "it has sent nothing for its session timeout of "
                                 + pipeline.lease().timeoutMs()
                                 + " ms. The client chooses that, between zookeeper.minSessionTimeoutMs and zookeeper.maxSessionTimeoutMs");
+    }
+
+    /** This replica has applied the end of the session. A client that has asked for that still gets its reply. */
+    void sessionEnded() {
+        guard(() -> {
+            if (pipeline != null && !pipeline.lease().isEnding()) {
+                throw new Disconnect(
+                        Reason.SESSION_ENDED,
+                        "its session has expired, or an operator or another connection has ended it");
+            }
+        });
+    }
+
+    String principal() {
+        return caller.principal();
+    }
+
+    /** Its line in the replies to {@code stat} and {@code cons}. The digit says whether it is being read. */
+    String describe(boolean withSession) {
+        String details = withSession && pipeline != null && session != null
+                ? stats.details(
+                        SessionCredentials.numberOf(session), pipeline.lease().timeoutMs())
+                : "";
+        return " /" + caller.address() + (isReadingPaused ? "[0](" : "[1](") + stats.counts() + details + ")";
+    }
+
+    ConnectionStats stats() {
+        return stats;
     }
 
     PortLog.Client log() {

@@ -16,6 +16,7 @@ import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.vertx.core.buffer.Buffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class Handshake {
     private final PortContext port;
     private final ConnectionWaits waits;
     private final Caller caller;
+    private final long seenZxid;
     private final int askedMs;
     private final boolean isNew;
     private final boolean knowsReadOnly;
@@ -65,8 +67,7 @@ final class Handshake {
         this.caller = caller;
         this.next = next;
         in.int32();
-        // The revision that the client has seen. This replica catches up with the leader's, which cannot be lower.
-        in.int64();
+        seenZxid = in.int64();
         askedMs = in.int32();
         long number = in.int64();
         byte[] password = in.bytes();
@@ -89,6 +90,7 @@ final class Handshake {
             takeOver();
             return;
         }
+        checkSeen(0);
         Problem tooMany = caller.count(1);
         if (tooMany != null) {
             throw new Disconnect(tooMany);
@@ -99,7 +101,7 @@ final class Handshake {
                 new Request.OpenSession(
                         session,
                         "ZooKeeper client " + caller.address(),
-                        SessionLease.leaseMs(askedMs),
+                        SessionLease.leaseMs(askedMs, port.settings()),
                         SessionOrigin.stored(Map.of(), null, hostOf(caller))),
                 null,
                 answer -> {
@@ -114,10 +116,25 @@ final class Handshake {
     /** The keep-alive comes first, so that the session lives on even if a leader under overload refuses writes. */
     private void takeOver() {
         long askedNanos = System.nanoTime();
-        ask(
-                new Request.KeepAlive(session, 0, Request.KeepAlive.NO_ACK),
-                null,
-                answer -> takeTurn((Reply.KeptAlive) answer.reply(), askedNanos));
+        ask(new Request.KeepAlive(session, 0, Request.KeepAlive.NO_ACK), null, answer -> {
+            checkSeen(answer.revision());
+            takeTurn((Reply.KeptAlive) answer.reply(), askedNanos);
+        });
+    }
+
+    /**
+     * A client must never see an older state than before. One that brings a session of another cell does not get here: it is told that the
+     * session has expired, and can begin anew. {@code leadersRevision} is what this replica will have applied before it replies, or 0.
+     */
+    private void checkSeen(long leadersRevision) {
+        long revision = Math.max(leadersRevision, port.replica().status().revision());
+        if (seenZxid > revision) {
+            throw new Disconnect(
+                    Reason.LATER_ZXID,
+                    "it has seen the zxid 0x" + Long.toHexString(seenZxid) + ", and this replica has 0x"
+                            + Long.toHexString(revision)
+                            + ". If the client comes from ZooKeeper or another cell, restart it");
+        }
     }
 
     /** The new turn shuts out the writes that are still in flight from the last connection. The client must not be overtaken by them. */

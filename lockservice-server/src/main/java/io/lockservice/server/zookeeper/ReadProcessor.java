@@ -147,7 +147,12 @@ final class ReadProcessor {
             case OpCode.RECONFIG ->
                 throw new ErrorReply(
                         ErrorCode.RECONFIG_DISABLED, Reason.UNSUPPORTED, "a cell has no reconfig; use lockctl members");
-            default -> throw new ErrorReply(ErrorCode.UNIMPLEMENTED);
+            default -> {
+                client.endAfterReply(new Disconnect(
+                        Reason.UNKNOWN_REQUEST,
+                        "ZooKeeper 3.9 has no request of the type " + op + "; check the version of the client"));
+                throw new ErrorReply(ErrorCode.UNIMPLEMENTED);
+            }
         }
     }
 

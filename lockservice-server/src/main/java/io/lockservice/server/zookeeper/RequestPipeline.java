@@ -14,6 +14,7 @@ import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -101,7 +102,7 @@ final class RequestPipeline {
     private final WritePipeline writes;
     private final ClientConnection in;
     private final Deque<PendingRequest> waiting = new ArrayDeque<>(2);
-    private int openCalls;
+    private final ConnectionStats stats;
     private long openBytes;
 
     /** Whether the next reply waits for something that will call {@link #resume}. */
@@ -112,6 +113,9 @@ final class RequestPipeline {
 
     /** The first waiting request, if it is a write that was read already. */
     private @Nullable WriteRequest nextWrite;
+
+    /** Why the connection ends after the reply that is being made, if it does. */
+    private @Nullable Disconnect lastWord;
 
     private boolean isAdvancing;
     private boolean isOver;
@@ -128,9 +132,10 @@ final class RequestPipeline {
         this.caller = caller;
         this.out = out;
         this.in = in;
+        stats = in.stats();
         session = opened.session();
         lease = new SessionLease(
-                waits, session, opened.leaseMs(), opened.remainingMs(), opened.askedNanos(), this::advance);
+                waits, opened, () -> port.replica().status().role().equals("leader"), System::nanoTime, this::advance);
         logins = new LoginProcessor(port, waits, caller, in.log());
         watcher = port.watches().new Watcher(this);
         reads = new ReadProcessor(port, this, session, watcher);
@@ -152,7 +157,7 @@ final class RequestPipeline {
         lease.heard();
         if (call.op() == OpCode.PING && !(waiting.isEmpty() && logins.takes(OpCode.PING))) {
             // A ping may overtake other requests, so that a client that waits for its rate keeps its connection.
-            answerPing(call.xid());
+            answerPing(call.xid(), stats.queued() > 0);
         } else {
             waiting.add(call);
             count(call, 1);
@@ -162,16 +167,19 @@ final class RequestPipeline {
     /** Acts as if a ping had arrived. Like every frame, the reply goes out only while the lease is safe. */
     void assumePing() {
         lease.heard();
-        answerPing(PING_XID);
+        answerPing(PING_XID, true);
     }
 
-    private void answerPing(int xid) {
+    /** A reply that overtakes must not raise the client's zxid: a request behind it may restore watches from the old one. */
+    private void answerPing(int xid, boolean overtakes) {
         port.notifier().catchUp();
-        send(FrameWriter.reply(xid, ErrorCode.OK).at(port.notifier().revision()).toBuffer());
+        long zxid = overtakes ? stats.lastZxid() : port.notifier().revision();
+        send(FrameWriter.reply(xid, ErrorCode.OK).at(zxid).toBuffer());
+        stats.countAnswered(OpCode.PING, xid, zxid, 0);
     }
 
     private void count(PendingRequest call, int change) {
-        openCalls += change;
+        stats.countQueued(change);
         openBytes += (long) change * call.bytes();
         port.stats().countOutstanding(change);
     }
@@ -269,7 +277,9 @@ final class RequestPipeline {
         waits.whenApplied(
                 revision,
                 () -> waits.whenNotified(() -> {
-                    reply(call, reply);
+                    // Clients take the zxid of a write's reply for that of the write, although later ones may be
+                    // applied.
+                    reply(call, reply, Math.max(revision, stats.lastZxid()));
                     resume();
                 }));
     }
@@ -280,6 +290,7 @@ final class RequestPipeline {
             return false;
         } else if (call.op() == OpCode.CLOSE) {
             lease.end();
+            endAfterReply(Disconnect.BY_CLIENT);
             return askLeader(new Request.CloseSession(session, 0), FrameWriter.reply(call.xid(), ErrorCode.OK));
         } else if (!call.isCounted && !isWithinRate(call, caller.count(reads.cost(call)))) {
             return tryLater(RETRY_MS);
@@ -301,7 +312,8 @@ final class RequestPipeline {
                     ? tryLater(reads.waitsForMemory() ? MEMORY_RETRY_MS : RETRY_MS)
                     : awaitTurn();
         }
-        reply(waiting.remove(), reply);
+        // Only an unknown request ends the connection here.
+ reply(waiting.remove(), reply, lastWord == null ? port.notifier().revision() : -1);
         return true;
     }
 
@@ -310,10 +322,15 @@ final class RequestPipeline {
         isHeld = true;
         logins.answer(call, reply -> {
             // ZooKeeper's replies about logins have the zxid 0, because a client restores its watches only after them.
-            finish(waiting.remove(), reply);
+            reply(waiting.remove(), reply, 0);
             resume();
         });
         return !isHeld;
+}
+
+    /** Ends the connection once the current request has its reply. */
+    void endAfterReply(Disconnect cause) {
+        lastWord = cause;
     }
 
     /** Thousands of clients may list a directory after the same notification. Returns whether the turn has come at once. */
@@ -346,23 +363,21 @@ final class RequestPipeline {
         return false;
     }
 
-    private void reply(PendingRequest call, FrameWriter reply) {
-        finish(call, reply.at(port.notifier().revision()));
-    }
-
-    private void finish(PendingRequest call, FrameWriter reply) {
-        out.add(reply);
+    private void reply(PendingRequest call, FrameWriter reply, long zxid) {
+        stats.countSent();
+        out.add(reply.at(zxid));
         if (isOver) {
             return;
         }
         count(call, -1);
         port.stats().countAnswered(call.ageNanos());
+        stats.countAnswered(call.op(), call.xid(), zxid, call.ageNanos());
         if (in.isReadingPaused()) {
             // Its pings are not read, so it cannot be told from a silent client.
             lease.heard();
         }
-        if (call.op() == OpCode.CLOSE) {
-            out.end(Disconnect.BY_CLIENT);
+        if (lastWord != null) {
+            out.end(lastWord);
         }
     }
 
@@ -373,7 +388,7 @@ final class RequestPipeline {
         logins.close();
         writes.close();
         reads.dropLists();
-        port.stats().countOutstanding(-openCalls);
+        port.stats().countOutstanding(-stats.queued());
         if (waiting.stream().anyMatch(call -> call.op() == OpCode.CLOSE)) {
             caller.call(
                     waits.callOf(new Request.CloseSession(session, 0), session),
@@ -398,6 +413,7 @@ final class RequestPipeline {
     }
 
     void send(Buffer frame) {
+        stats.countSent();
         out.add(frame);
     }
 

@@ -32,6 +32,8 @@ final class WatchManager {
 
     private final PathLengths recursiveLengths = new PathLengths();
     private final ServerStats stats;
+    private int watcherCount;
+    private int pathCount;
 
     private record Watched(String path, int kind) {}
 
@@ -70,6 +72,8 @@ final class WatchManager {
                 }
 
                 stats.countWatches(1);
+                watcherCount += paths.isEmpty() ? 1 : 0;
+                pathCount += isWatched(path) ? 0 : 1;
             }
             if (kind == RECURSIVE && !has(path, RECURSIVE)) {
                 recursiveLengths.count(path, 1);
@@ -113,6 +117,8 @@ final class WatchManager {
             paths.remove(path);
             bytes.give(bytesOf(path));
             stats.countWatches(-1);
+            watcherCount -= paths.isEmpty() ? 1 : 0;
+            pathCount -= isWatched(path) ? 0 : 1;
         }
 
         /** Ends all watches, also those that the request in progress still sets. */
@@ -128,6 +134,25 @@ final class WatchManager {
 
     private static long bytesOf(String path) {
         return WATCH_BYTES + 2L * path.length();
+    }
+
+    private boolean isWatched(String path) {
+        for (int kind = DATA; kind <= RECURSIVE; kind <<= 1) {
+            if (watchers.containsKey(new Watched(path, kind))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** How many connections have a watch. */
+    int watcherCount() {
+        return watcherCount;
+    }
+
+    /** How many different paths are watched. */
+    int pathCount() {
+        return pathCount;
     }
 
     boolean isEmpty() {

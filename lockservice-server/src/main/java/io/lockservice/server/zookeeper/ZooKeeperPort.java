@@ -92,8 +92,14 @@ public final class ZooKeeperPort {
             int mostFrameBytes,
             int mostParts,
             ServerStats stats,
-            LoginRules logins,
-            PortLog log) {}
+LoginRules logins,
+            PortLog log,
+            Settings settings) {
+        /** Whether the session lives, by the state of this replica. */
+        boolean hasSession(String session) {
+            return replica.originOf(session) != null;
+        }
+    }
 
     private final Options options;
     private final Admission admission;
@@ -141,12 +147,20 @@ public final class ZooKeeperPort {
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
                 options.settings().getInt(Setting.CALLS_MAX_PARTS),
                 stats,
-                options.logins(),
-                new PortLog(stats, System::nanoTime, LOG::log));
+options.logins(),
+                new PortLog(stats, System::nanoTime, LOG::log),
+                options.settings());
         words = new FourLetterWords(
                 options.release(),
                 options.replicaId(),
-                () -> new FourLetterWords.Facts(replica.status(), stats, actualPort()));
+                port,
+                connections,
+                this::portLines);
+    }
+
+    private String portLines() {
+        String plain = options.plainPort() == 0 ? "" : "clientPort=" + options.plainPort() + "\n";
+        return plain + (options.tls() == null ? "clientPort=" : "secureClientPort=") + actualPort() + "\n";
     }
 
     /** Starts to listen. Fails if a port cannot be bound. */
@@ -164,7 +178,8 @@ public final class ZooKeeperPort {
                     Runnable unwatch = port.replica()
                             .watch(
                                     new Request.ReadEvents(Name.root(options.cell()), true, null, 1),
-                                    first -> port.notifier().catchUp());
+                                    this::happened);
+ port.replica().onSessionsEnded(sessions -> sessions.forEach(this::endIfGone));
                     stopWaiting = () -> {
                         port.vertx().cancelTimer(timer);
                         unwatch.run();
@@ -188,6 +203,22 @@ public final class ZooKeeperPort {
         String plain =
                 "it does not use TLS, which this port has because of tls.http; turn on TLS in the client, or send it to the replica's port zookeeperPlain";
         report(admission.connect(address, address), new Disconnect(Reason.TLS, why.isEmpty() ? plain : why));
+}
+
+    /** {@code firstRevision} is 0 if a checkpoint has replaced the state. */
+    private void happened(long firstRevision) {
+        if (firstRevision == 0) {
+            List.copyOf(bySession.keySet()).forEach(this::endIfGone);
+        }
+        port.notifier().catchUp();
+    }
+
+    /** The client must not believe any longer that it has its ephemeral znodes. */
+    private void endIfGone(String session) {
+        ClientConnection connection = bySession.get(session);
+        if (connection != null && !port.hasSession(session)) {
+            connection.sessionEnded();
+        }
     }
 
     private void failed(RuntimeException mistake) {
@@ -267,8 +298,8 @@ public final class ZooKeeperPort {
 
     /** The reply to a four-letter word, or null if these bytes are none. */
     @Nullable
-    String answer(int word) {
-        return words.answer(word);
+    String answer(int word, Caller asker) {
+        return words.answer(word, asker.identity());
     }
 
     /** Whether this replica has had no leader for so long that clients are better off elsewhere. */

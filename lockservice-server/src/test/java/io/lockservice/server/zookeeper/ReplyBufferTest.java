@@ -96,7 +96,7 @@ final class ReplyBufferTest {
                 1 << 20,
                 1,
                 stats,
-                new LoginRules(ZooKeeperLogins.DEFAULT, new CellConfig.Member(1, "localhost", 1, 2)),
-                new PortLog(stats, System::nanoTime, (level, line) -> {}));
+                new PortLog(stats, System::nanoTime, (level, line) -> {}),
+                Settings.DEFAULT);
     }
 }

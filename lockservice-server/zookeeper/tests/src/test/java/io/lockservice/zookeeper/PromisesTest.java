@@ -141,7 +141,7 @@ class PromisesTest {
 
     @Test
     void aSilentSessionExpiresAndIsToldSo() throws IOException, InterruptedException, KeeperException {
-        try (Wire silent = Wire.open(servers[0], 3_000);
+        try (Wire silent = Wire.open(servers[CELL.leader() - 1], 3_000);
                 Listening other = new Listening(servers)) {
             silent.create("/silent", "", CreateMode.EPHEMERAL);
             other.client().sync("/");
