@@ -14,7 +14,6 @@ import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;
-import io.lockservice.server.zookeeper.wire.Reason;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -313,7 +312,7 @@ final class RequestPipeline {
                     : awaitTurn();
         }
         // Only an unknown request ends the connection here.
- reply(waiting.remove(), reply, lastWord == null ? port.notifier().revision() : -1);
+        reply(waiting.remove(), reply, lastWord == null ? port.notifier().revision() : -1);
         return true;
     }
 
@@ -326,7 +325,7 @@ final class RequestPipeline {
             resume();
         });
         return !isHeld;
-}
+    }
 
     /** Ends the connection once the current request has its reply. */
     void endAfterReply(Disconnect cause) {

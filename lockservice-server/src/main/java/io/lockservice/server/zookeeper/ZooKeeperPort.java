@@ -92,7 +92,7 @@ public final class ZooKeeperPort {
             int mostFrameBytes,
             int mostParts,
             ServerStats stats,
-LoginRules logins,
+            LoginRules logins,
             PortLog log,
             Settings settings) {
         /** Whether the session lives, by the state of this replica. */
@@ -147,15 +147,10 @@ LoginRules logins,
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
                 options.settings().getInt(Setting.CALLS_MAX_PARTS),
                 stats,
-options.logins(),
+                options.logins(),
                 new PortLog(stats, System::nanoTime, LOG::log),
                 options.settings());
-        words = new FourLetterWords(
-                options.release(),
-                options.replicaId(),
-                port,
-                connections,
-                this::portLines);
+        words = new FourLetterWords(options.release(), options.replicaId(), port, connections, this::portLines);
     }
 
     private String portLines() {
@@ -176,10 +171,8 @@ options.logins(),
                     // The events of other names move the notifier on too. Otherwise the cell could drop those at its
                     // position.
                     Runnable unwatch = port.replica()
-                            .watch(
-                                    new Request.ReadEvents(Name.root(options.cell()), true, null, 1),
-                                    this::happened);
- port.replica().onSessionsEnded(sessions -> sessions.forEach(this::endIfGone));
+                            .watch(new Request.ReadEvents(Name.root(options.cell()), true, null, 1), this::happened);
+                    port.replica().onSessionsEnded(sessions -> sessions.forEach(this::endIfGone));
                     stopWaiting = () -> {
                         port.vertx().cancelTimer(timer);
                         unwatch.run();
@@ -203,7 +196,7 @@ options.logins(),
         String plain =
                 "it does not use TLS, which this port has because of tls.http; turn on TLS in the client, or send it to the replica's port zookeeperPlain";
         report(admission.connect(address, address), new Disconnect(Reason.TLS, why.isEmpty() ? plain : why));
-}
+    }
 
     /** {@code firstRevision} is 0 if a checkpoint has replaced the state. */
     private void happened(long firstRevision) {

@@ -3,16 +3,7 @@ package io.lockservice.server.zookeeper;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.server.ScriptedReplica;
-import io.lockservice.server.admission.Admission;
-import io.lockservice.server.admission.Caller;
-import io.lockservice.server.config.CellConfig;
-import io.lockservice.server.config.ZooKeeperLogins;
-import io.lockservice.server.driver.LoopThrottler;
-import io.lockservice.server.security.Authenticator;
-import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
-import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.lockservice.server.zookeeper.wire.Disconnect;
-import io.lockservice.settings.Settings;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -40,7 +31,12 @@ final class ReplyBufferTest {
     void aClientThatReadsALongReplySlowlyIsCutOffOnlyWhenItStops() {
         byte[] reply = new byte[1_000_000];
         new Random(1).nextBytes(reply);
-        ReplyBuffer out = new ReplyBuffer(port(), socket(), caller(), () -> {}, ends::add);
+        ReplyBuffer out = new ReplyBuffer(
+                PortFixture.port(vertx, replica),
+                socket(),
+                PortFixture.caller(replica, "10.0.0.7:1"),
+                () -> {},
+                ends::add);
         out.add(Buffer.buffer(reply));
         out.flush();
         assertEquals(Buffer.buffer(reply), written);
@@ -66,37 +62,5 @@ final class ReplyBufferTest {
                     writes.add(write);
                     return write.future();
                 });
-    }
-
-    private Caller caller() {
-        return new Admission(
-                        replica,
-                        Authenticator.EVERYBODY,
-                        (who, from, what, outcome, trace) -> {},
-                        Settings.DEFAULT,
-                        quota -> {},
-                        System::nanoTime)
-                .connect("127.0.0.1", "client");
-    }
-
-    private PortContext port() {
-        ServerStats stats = new ServerStats();
-        Znodes znodes = new Znodes("paris");
-        WatchManager watches = new WatchManager(stats);
-        Notifier notifier = new Notifier(vertx, replica, znodes, watches, mistake -> {}, () -> {});
-        LoopThrottler turns = new LoopThrottler(1, 1, LoopThrottler::afterSockets, System::nanoTime);
-        return new PortContext(
-                vertx,
-                replica,
-                znodes,
-                watches,
-                notifier,
-                turns,
-                8 << 20,
-                1 << 20,
-                1,
-                stats,
-                new PortLog(stats, System::nanoTime, (level, line) -> {}),
-                Settings.DEFAULT);
     }
 }

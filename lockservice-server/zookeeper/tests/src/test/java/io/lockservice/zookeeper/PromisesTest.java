@@ -324,7 +324,7 @@ class PromisesTest {
         assertTrue(Wire.word(leader, "mntr").contains("zk_server_state\tleader\n"));
         assertTrue(Wire.word(servers[follower(0) - 1], "srvr").contains("Mode: follower\n"));
         assertTrue(Wire.word(leader, "envi").contains("zookeeper.version=3.9."));
-        assertTrue(Wire.word(leader, "dump").contains("is not executed"));
+        assertTrue(Wire.word(leader, "mntr").contains("zk_synced_followers\t"));
     }
 
     @Test

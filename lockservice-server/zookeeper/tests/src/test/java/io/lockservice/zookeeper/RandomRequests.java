@@ -123,7 +123,8 @@ final class RandomRequests {
     }
 
     private Drawn rare(String path) {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
+            case 8 -> new Drawn(OpCode.ping, null, null);
             case 0 ->
                 new Drawn(OpCode.addWatch, new AddWatchRequest(goodPath(), random.nextInt(2)), ErrorResponse::new);
             case 1, 2, 3 ->
@@ -159,7 +160,7 @@ final class RandomRequests {
         return random.nextInt(100) == 0 ? BAD_PATHS.get(random.nextInt(BAD_PATHS.size())) : goodPath();
     }
 
-    private String goodPath() {
+    String goodPath() {
         if (!sequential.isEmpty() && random.nextInt(4) == 0) {
             return sequential.get(random.nextInt(sequential.size()));
         }

@@ -17,6 +17,7 @@ final class RealZooKeeper implements AutoCloseable {
 
     RealZooKeeper(File data) throws IOException, InterruptedException {
         System.setProperty("zookeeper.forceSync", "no");
+        System.setProperty("zookeeper.4lw.commands.whitelist", "*");
         server = new ZooKeeperServer(data, data, TICK_MS);
         port = ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         port.startup(server);

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends the same requests to a real ZooKeeper and to a cell, and compares replies, errors, notifications and stats.
+ * Sends the same requests to a real ZooKeeper and to a cell, and compares replies, errors, notifications, stats and zxids. The clients also
+ * leave, reconnect and close their sessions.
  * {@code -Dzookeeper.seed} and {@code -Dzookeeper.requests} choose other runs.
  */
 class SameAsZooKeeperTest {
@@ -37,6 +38,7 @@ class SameAsZooKeeperTest {
                         .replicas(1)
                         .zooKeeper(true)
                         .setting("files.emptyKeepMs", 86_400_000)
+                        .setting("zookeeper.minSessionTimeoutMs", 60_000)
                         .start();
                 Transcriber theirs = new Transcriber(withOneChildMore(real.address()));
                 Transcriber ours = new Transcriber(cell.zooKeeperServers()[0])) {
@@ -52,7 +54,12 @@ class SameAsZooKeeperTest {
                             "INVALIDACL",
                             "NOCHILDRENFOREPHEMERALS",
                             "NOWATCHER",
-                            "BADARGUMENTS")),
+                            "BADARGUMENTS",
+                            "UNIMPLEMENTED",
+                            "RESTORED",
+                            "EXPIRED",
+                            "REFUSED",
+                            "GRANTED")),
                     seen::toString);
         }
     }
@@ -70,20 +77,23 @@ class SameAsZooKeeperTest {
     private static Set<String> compare(Transcriber theirs, Transcriber ours) throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
         RandomRequests requests = new RandomRequests(random.nextLong());
+        RandomConnections connections = new RandomConnections(random.split(), requests);
         Deque<String> latest = new ArrayDeque<>();
         Set<String> seen = new TreeSet<>();
         List<String> differences = new ArrayList<>();
         for (int i = 0; i < REQUESTS && differences.size() < SHOWN; i++) {
             int client = random.nextInt(Transcriber.CLIENTS);
-            if (random.nextInt(200) == 0) {
-                theirs.renew(client);
-                ours.renew(client);
-                latest.add("client " + client + " has a new session");
+            while (connections.isAway(client) && random.nextInt(10) > 0) {
+                client = random.nextInt(Transcriber.CLIENTS);
             }
+            int sender = client;
             RandomRequests.Drawn drawn = requests.next();
-            String expected = theirs.outcome(client, drawn);
-            String actual = ours.outcome(client, drawn);
-            latest.add((i + ": client " + client + " sends " + drawn + " and gets " + expected).replace("\n", ""));
+            RandomConnections.Step step = connections.isAway(client) || random.nextInt(60) == 0
+                    ? connections.next(client)
+                    : new RandomConnections.Step("sends " + drawn, server -> server.outcome(sender, drawn));
+            String expected = step.action().at(theirs);
+            String actual = step.action().at(ours);
+            latest.add((i + ": client " + client + " " + step.name() + " and gets " + expected).replace("\n", ""));
             while (latest.size() > SHOWN) {
                 latest.remove();
             }
@@ -91,8 +101,9 @@ class SameAsZooKeeperTest {
                 differences.add(String.join("\n", latest) + "\nbut the cell says " + actual);
             }
             seen.add(expected.substring(0, expected.indexOf(' ')));
-            theirs.created().forEach(requests::created);
-            if (drawn.request() instanceof DeleteRequest delete
+            theirs.takeCreated().forEach(requests::created);
+            if (step.name().startsWith("sends " + OpCode.delete + " ")
+                    && drawn.request() instanceof DeleteRequest delete
                     && (expected.startsWith("OK") || expected.startsWith("NONODE"))) {
                 requests.deleted(delete.getPath());
             }

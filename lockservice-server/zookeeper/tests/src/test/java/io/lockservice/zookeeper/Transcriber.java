@@ -3,12 +3,16 @@ package io.lockservice.zookeeper;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.jute.Record;
@@ -17,6 +21,8 @@ import org.apache.zookeeper.MultiResponse;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.proto.ConnectRequest;
+import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.Create2Response;
 import org.apache.zookeeper.proto.CreateResponse;
 import org.apache.zookeeper.proto.ExistsResponse;
@@ -27,6 +33,7 @@ import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.GetEphemeralsResponse;
 import org.apache.zookeeper.proto.SetACLResponse;
 import org.apache.zookeeper.proto.SetDataResponse;
+import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +49,7 @@ final class Transcriber implements AutoCloseable {
     private final List<Wire> clients = new ArrayList<>();
     private final List<Long> sessions = new ArrayList<>();
     private final TreeMap<Long, Integer> stepByRevision = new TreeMap<>();
+    private final TreeMap<Long, Integer> changes = new TreeMap<>(Map.of(0L, -1));
     private final List<String> created = new ArrayList<>();
     private int step;
 
@@ -52,45 +60,159 @@ final class Transcriber implements AutoCloseable {
         }
     }
 
-    /** The first client has no login. */
     private Wire open(int client) throws IOException {
         Wire wire = Wire.open(server, TIMEOUT_MS);
         sessions.add(wire.session().getSessionId());
-        if (client > 0) {
-            assertEquals(
-                    Code.OK,
-                    wire.call(OpCode.auth, RandomRequests.login(client)).code());
-        }
+        login(client, wire);
         note(wire.call(OpCode.sync, new SyncRequest("/")));
         return wire;
     }
 
+    /** The first client has no login. */
+    private String login(int client, Wire wire) throws IOException {
+        return client == 0 ? "" : header(wire.call(OpCode.auth, RandomRequests.login(client)), false);
+    }
+
     private void note(Wire.Frame reply) {
-        stepByRevision.putIfAbsent(reply.header().getZxid(), step++);
-    }
-
-    /** Closes the session of a client, and gives it a new one. */
-    void renew(int client) throws IOException {
-        try (Wire old = clients.get(client)) {
-            note(old.call(OpCode.closeSession, null));
+        if (reply.header().getZxid() > 0) {
+            stepByRevision.putIfAbsent(reply.header().getZxid(), step);
         }
+        step++;
+    }
+
+    /** The result and the zxid. A change must have a zxid above all earlier ones. */
+    private String header(Wire.Frame reply, boolean isChange) {
+        long zxid = reply.header().getZxid();
+        if (isChange) {
+            assertTrue(zxid > stepByRevision.lastKey());
+            changes.put(zxid, step);
+        }
+        note(reply);
+        return reply.code() + " at " + zxid(zxid);
+    }
+
+    /** ZooKeeper spends zxids on requests that change nothing, so only the last change before a zxid counts. */
+    private String zxid(long zxid) {
+        return zxid <= 0
+                ? Long.toString(zxid)
+                : "change " + Objects.requireNonNull(changes.floorEntry(zxid)).getValue();
+    }
+
+    /** Servers may order the notifications of one change as they like. */
+    private String notifications(Wire wire) {
+        return " after "
+                + sorted(wire.takeWithZxids().stream()
+                        .map(each -> each.text() + " at " + zxid(each.zxid()))
+                        .toList());
+    }
+
+    private static String end(Wire wire) throws IOException {
+        return wire.replyOrEnd() ? ", and a reply" : ", and the end";
+    }
+
+    private ConnectRequest resumption(int client, long zxid) {
+        ConnectResponse session = clients.get(client).session();
+        return new ConnectRequest(0, zxid, TIMEOUT_MS, session.getSessionId(), session.getPasswd(), false);
+    }
+
+    private String refusal(ConnectRequest request) throws IOException {
+        try (Wire wire = Wire.open(server, request)) {
+            return "EXPIRED " + wire.session() + end(wire);
+        } catch (EOFException | SocketException refused) {
+            return "REFUSED without a reply";
+        }
+    }
+
+    /** Closes the session of a client, tries to resume it, and gives the client a new one. */
+    String renew(int client) throws IOException {
+        Wire old = clients.get(client);
+        String outcome = header(old.call(OpCode.closeSession, null), true) + notifications(old) + end(old) + ", then "
+                + refusal(resumption(client, 0));
+        old.close();
         clients.set(client, open(client));
+        return outcome;
     }
 
-    /** The paths that the last request has created. */
-    List<String> created() {
-        return created;
+    String leave(int client) throws IOException {
+        clients.get(client).leave();
+        return "LEFT ";
     }
 
-    /** The reply, and the notifications that came before it. Servers may order those of one change as they like. */
-    String outcome(int client, RandomRequests.Drawn drawn) throws IOException {
+    String unknown(int client, int op) throws IOException {
+        Wire wire = clients.get(client);
+        // A real request first, so that both servers have sent the notifications that are due.
+        note(wire.call(OpCode.ping, null));
+        return header(wire.call(op, null), false) + notifications(wire) + end(wire);
+    }
+
+    String wrongPassword(int client) throws IOException {
+        ConnectRequest request = resumption(client, 0);
+        request.setPasswd(new byte[16]);
+        return refusal(request);
+    }
+
+    String laterZxid(int client, boolean isNew) throws IOException {
+        ConnectRequest request = resumption(client, stepByRevision.lastKey() + 1_000);
+        request.setSessionId(isNew ? 0 : request.getSessionId());
+        return refusal(request);
+    }
+
+    String negotiate(int timeoutMs) throws IOException {
+        try (Wire wire = Wire.open(server, timeoutMs)) {
+            return "GRANTED " + wire.session().getTimeOut() + ", " + header(wire.call(OpCode.closeSession, null), true);
+        }
+    }
+
+    /** As a client that restores its watches from the highest zxid that it has seen. Its old connection may still be open. */
+    String reconnect(int client, List<List<String>> watches) throws IOException {
+        Wire old = clients.get(client);
+        Wire wire = Wire.open(server, resumption(client, old.highestZxid()));
+        assertEquals(old.session(), wire.session());
+        clients.set(client, wire);
+        long seen = old.highestZxid();
+        String before = end(old) + ", login " + login(client, wire);
+        old.close();
+        Wire.Frame reply = wire.call(
+                OpCode.setWatches2,
+                new SetWatches2(
+                        Math.max(seen, wire.highestZxid()),
+                        watches.get(0),
+                        watches.get(1),
+                        watches.get(2),
+                        watches.get(3),
+                        watches.get(4)));
+        return "RESTORED " + header(reply, false) + notifications(wire) + before;
+    }
+
+    /** The paths that requests have created since the last call. */
+    List<String> takeCreated() {
+        List<String> all = List.copyOf(created);
         created.clear();
+        return all;
+    }
+
+    /** The reply, and the notifications that came before it. */
+    String outcome(int client, RandomRequests.Drawn drawn) throws IOException {
         Wire wire = clients.get(client);
         Wire.Frame reply = wire.call(drawn.op(), drawn.request());
-        note(reply);
         Supplier<Record> type = drawn.reply();
-        String body = reply.code() != Code.OK || type == null ? "" : " " + text(reply.as(type.get()));
-        return reply.code() + body + " after " + sorted(wire.takeNotifications());
+        Record body = reply.code() != Code.OK || type == null ? null : reply.as(type.get());
+        String header = header(reply, reply.code() == Code.OK && isChange(drawn.op(), body));
+        return header + (body == null ? "" : " " + text(body)) + notifications(wire);
+    }
+
+    private static boolean isChange(int op, @Nullable Record reply) {
+        if (reply instanceof MultiResponse multi) {
+            return multi.getResultList().stream().anyMatch(part -> isChange(part.getType(), null));
+        }
+        return Set.of(
+                        OpCode.create,
+                        OpCode.create2,
+                        OpCode.createContainer,
+                        OpCode.delete,
+                        OpCode.setData,
+                        OpCode.setACL)
+                .contains(op);
     }
 
     private String text(Object reply) {

@@ -37,13 +37,18 @@ import org.jspecify.annotations.Nullable;
 /** A connection that speaks ZooKeeper's protocol and does nothing by itself: it neither pings nor reconnects. */
 final class Wire implements AutoCloseable {
     static final int NOTIFICATION = -1;
+    private static final int PING = -2;
     private static final int PATIENCE_MS = 60_000;
 
     private final Socket socket = new Socket();
     private final DataInputStream in;
-    private final List<String> notifications = new ArrayList<>();
+    private final List<Notification> notifications = new ArrayList<>();
     private final ConnectResponse session = new ConnectResponse();
     private int lastXid;
+    private long highestZxid;
+
+    /** {@code text} is the type and the path. */
+    record Notification(String text, long zxid) {}
 
     /** A frame from the server. */
     record Frame(ReplyHeader header, BinaryInputArchive body) {
@@ -71,6 +76,11 @@ final class Wire implements AutoCloseable {
     /** Opens a session. */
     static Wire open(String server, int timeoutMs) throws IOException {
         return new Wire(server).shake(new ConnectRequest(0, 0, timeoutMs, 0, new byte[16], false));
+    }
+
+    /** Opens or resumes a session with this request. */
+    static Wire open(String server, ConnectRequest request) throws IOException {
+        return new Wire(server).shake(request);
     }
 
     /** The answer to a four-letter word. */
@@ -118,8 +128,9 @@ final class Wire implements AutoCloseable {
 
     /** Sends a request without waiting, and returns its number. */
     int send(int op, @Nullable Record request) throws IOException {
-        write(frame(new RequestHeader(++lastXid, op), request));
-        return lastXid;
+        int xid = op == OpCode.ping ? PING : ++lastXid;
+        write(frame(new RequestHeader(xid, op), request));
+        return xid;
     }
 
     private BinaryInputArchive read() throws IOException {
@@ -133,11 +144,13 @@ final class Wire implements AutoCloseable {
         while (true) {
             Frame frame = new Frame(new ReplyHeader(), read());
             frame.header().deserialize(frame.body(), "");
+            highestZxid = Math.max(highestZxid, frame.header().getZxid());
             if (frame.header().getXid() != NOTIFICATION) {
                 return frame;
             }
             WatchedEvent event = new WatchedEvent(frame.as(new WatcherEvent()), 0);
-            notifications.add(event.getType() + " " + event.getPath());
+            notifications.add(new Notification(
+                    event.getType() + " " + event.getPath(), frame.header().getZxid()));
         }
     }
 
@@ -162,7 +175,22 @@ final class Wire implements AutoCloseable {
 
     /** The notifications since the last call, such as {@code NodeCreated /a}. */
     List<String> takeNotifications() {
-        List<String> all = List.copyOf(notifications);
+        return takeWithZxids().stream().map(Notification::text).toList();
+    }
+
+    /** The highest zxid in any frame from the server. */
+    long highestZxid() {
+        return highestZxid;
+    }
+
+    /** Ends the connection, and waits until the server has noticed. */
+    void leave() throws IOException {
+        socket.shutdownOutput();
+        rest();
+    }
+
+    List<Notification> takeWithZxids() {
+        List<Notification> all = List.copyOf(notifications);
         notifications.clear();
         return all;
     }
