@@ -136,7 +136,7 @@ checks:
   allowedNetworks: []
 
 files:
-  # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell.
+  # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell. A znode can always have 1 MiB.
   maxContentBytes: 262144
   # [100 to 86400000] A file with the lifetime `until-empty` is deleted one to two such periods after its last child.
   emptyKeepMs: 30000

@@ -31,6 +31,9 @@ public record Ledger(
     /** Maximum length of the keys and values of a node's attributes together, in characters. */
     public static final int MAX_ATTRIBUTE_CHARS = 8_192;
 
+    /** The same for a node at or below {@link Name#ZNODES}, whose attributes have its ACL. */
+    public static final int MAX_ZNODE_ATTRIBUTE_CHARS = 65_536;
+
     /** The ledger of a new node. */
     public static Ledger created(long instance, boolean untilEmpty, Map<String, String> attributes) {
         return new Ledger(instance, instance, 0, 0, 0, untilEmpty, changed(Map.of(), attributes));

@@ -289,8 +289,9 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
     /** The newest feature that a replica needs to read the request, or null if every version can. */
     public @Nullable Feature feature() {
         Feature newest = hasTurn() ? Feature.LEDGERS : null;
-        if (any(Operation::hasLongName) || (!guards.isEmpty() && guards.stream().anyMatch(Operation::hasLongName))) {
-            newest = Feature.LONG_NAMES;
+        if (any(Operation::hasLargeZnode)
+                || (!guards.isEmpty() && guards.stream().anyMatch(Operation::hasLongName))) {
+            newest = Feature.LARGE_ZNODES;
         }
         for (Operation each : operations) {
             Feature needed = each.kind().feature();

@@ -105,8 +105,8 @@ public enum Feature {
      * they may not run it.
      */
     CHECK_DETAILS(8, Feature.NO_RULES, Start.AFTER_FINISH),
-    /** The names of znodes can be long and deep. Earlier versions cannot read a request with such a name. */
-    LONG_NAMES(8, Feature.NO_RULES, Start.AFTER_FINISH);
+    /** Znodes can have long and deep names, and long attributes. Earlier versions cannot read a request with such a name. */
+    LARGE_ZNODES(8, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.wire.Feature;
@@ -80,8 +81,8 @@ final class LimitsTest {
         known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "Undelivered.DELIVERY_BYTES", 300L));
         known.putAll(Map.of("PendingChanges.MOST_EXAMINED", 100L, "CallConflicts.MOST_OF_A_SESSION", 1_000L));
         known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
-        // This one counts only for long names.
-        known.put("EventLog.LONG_NAME_CHARS", 256L << 10);
+        // This one counts only for long names and attributes.
+        known.put("EventLog.MOST_LONG_CHARS", 256L << 10);
         // This one counts only with strict ACLs.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
@@ -119,7 +120,9 @@ final class LimitsTest {
 
     @Test
     void theLimitsOfZnodesAreThoseOfVersion8() {
-        assertEquals(List.of(16_384, 1_024), List.of(Name.MAX_ZNODE_BYTES, Name.MAX_ZNODE_COMPONENTS));
+        assertEquals(
+                List.of(16_384, 1_024, 65_536),
+                List.of(Name.MAX_ZNODE_BYTES, Name.MAX_ZNODE_COMPONENTS, Ledger.MAX_ZNODE_ATTRIBUTE_CHARS));
     }
 
     @Test

@@ -20,9 +20,12 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
 import io.lockservice.request.Footprint;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,11 +76,12 @@ final class LongNamesTest {
 
     @Test
     void noLongNameGetsIntoTheLogWhileAMemberMayGoBack() {
-        leader.oldest(Feature.LONG_NAMES.version() - 1);
+        leader.oldest(Feature.LARGE_ZNODES.version() - 1);
         Name usual = TOP.child("n".repeat(Name.MAX_COMPONENT_BYTES));
         for (Request request : List.of(
                 write(LONG),
                 delete(below(TOP, 30), false),
+                new Request.UpdateFile(TOP, null, Map.of("k", "v".repeat(9_000))),
                 new Request.Transaction(List.of(), List.of(write(usual)), List.of(new Request.GetStat(LONG, false))),
                 new Request.Transaction(
                         List.of(new Request.Guard.Exists(LONG, false)), List.of(write(usual)), List.of()))) {
@@ -99,7 +103,7 @@ final class LongNamesTest {
                 new Request.SetAclRule(new NamedAcls(new Name(LONG + "*"), null, null, null)),
                 new Request.CheckAcls(LONG),
                 new Request.ListLocks(ROOT, 1, LONG))) {
-            assertEquals(Feature.LONG_NAMES, Footprint.of(request).feature());
+            assertEquals(Feature.LARGE_ZNODES, Footprint.of(request).feature());
         }
     }
 
@@ -169,6 +173,20 @@ final class LongNamesTest {
             Request test = new Request.TestAcl(each.getKey(), ClientCall.ANONYMOUS, null);
             assertEquals(each.getValue(), ((Reply.Rights) done(test)).read().acl());
         }
+    }
+
+    @Test
+    void onlyAZnodeTakesLongAttributesAndItsEventsDoNotFillTheHeap() {
+        Map<String, String> acl = Map.of("k", "v".repeat(60_000));
+        leader.heapLimit(16 << 20);
+        leader.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
+        leader.passMs(100);
+        for (int i = 0; i < 1_100; i++) {
+            done(new Request.UpdateFile(TOP, null, acl));
+        }
+        assertEquals(
+                ProblemCode.BAD_REQUEST,
+                refusal(new Request.UpdateFile(ROOT, null, acl)).code());
     }
 
     @Test

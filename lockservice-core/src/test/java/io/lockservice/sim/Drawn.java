@@ -145,7 +145,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
             use(Feature.WORD_RANGES, edit.attributes().getOrDefault("k", "").contains("range:"));
         }
         use(
-                Feature.LONG_NAMES,
+                Feature.LARGE_ZNODES,
                 applied.reply() instanceof Reply.Written written
                         && new Name(written.stat().name()).isLong());
         if (request instanceof Request.Acquire acquire && applied.reply() instanceof Reply.Queued) {

@@ -1,5 +1,6 @@
 package io.lockservice.cell.event;
 
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.Event;
@@ -34,10 +35,10 @@ public final class EventLog implements Table {
     private static final int BLOCK = 1_024;
 
     /**
-     * A block also ends once its {@linkplain Name#isLong long names} have this many characters. The open block and the newest full one are
-     * never dropped, and a thousand such names would fill a small heap for good.
+     * A block also ends once its {@linkplain #longChars long texts} have this many characters. The open block and the newest full one are
+     * never dropped, and a thousand such texts would fill a small heap for good.
      */
-    private static final int LONG_NAME_CHARS = 256 << 10;
+    private static final int MOST_LONG_CHARS = 256 << 10;
 
     private final HeapLimit limit;
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
@@ -48,7 +49,7 @@ public final class EventLog implements Table {
     private List<Event> open = new ArrayList<>();
     private long openSum;
     private long openBytes;
-    private int openLongNameChars;
+    private int openLongChars;
     private long fullBytes;
     private long count;
     private int kept;
@@ -120,16 +121,24 @@ public final class EventLog implements Table {
             kept++;
             openSum += hash(event);
             openBytes += Heap.of(event);
-            String name = event.name();
-            openLongNameChars += name != null && new Name(name).isLong() ? name.length() : 0;
-            if (count % BLOCK == 0 || openLongNameChars >= LONG_NAME_CHARS) {
+            openLongChars += longChars(event);
+            if (count % BLOCK == 0 || openLongChars >= MOST_LONG_CHARS) {
                 addFull(EventBlock.of(open, openSum, scratch));
-                openLongNameChars = 0;
+                openLongChars = 0;
                 openSum = 0;
                 openBytes = 0;
                 open = new ArrayList<>();
             }
         }
+    }
+
+    /** The length of what only {@link io.lockservice.wire.Feature#LARGE_ZNODES} allows. So the blocks of earlier logs stay as they are. */
+    private static int longChars(Event event) {
+        String name = event.name();
+        Ledger ledger = event.stat() == null ? null : event.stat().ledger();
+        int attributes = ledger == null ? 0 : Ledger.chars(ledger.attributes());
+        return (name != null && new Name(name).isLong() ? name.length() : 0)
+                + (attributes > Ledger.MAX_ATTRIBUTE_CHARS ? attributes : 0);
     }
 
     private void addFull(EventBlock block) {
@@ -244,7 +253,7 @@ public final class EventLog implements Table {
         full.clear();
         open = new ArrayList<>();
         kept = 0;
-        openLongNameChars = 0;
+        openLongChars = 0;
         openBytes = 0;
         fullBytes = 0;
         openSum = 0;
@@ -269,7 +278,7 @@ public final class EventLog implements Table {
     public void restoreBlock(byte[] encoded) {
         EventBlock block = EventBlock.read(encoded);
         long room = BLOCK - count % BLOCK;
-        if (!open.isEmpty() || block.count() > room || (block.count() < room && block.weight() < LONG_NAME_CHARS)) {
+        if (!open.isEmpty() || block.count() > room || (block.count() < room && block.weight() < MOST_LONG_CHARS)) {
             throw new WireException("a block of " + block.count() + " events does not fit after event " + count);
         }
         count += block.count();

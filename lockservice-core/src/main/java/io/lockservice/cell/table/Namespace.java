@@ -279,14 +279,18 @@ public final class Namespace implements Table {
      */
     public List<Node> children(Name directory, String after, int limit) {
         List<Node> children = new ArrayList<>();
-        Name found = names.higher(directory.child(after));
-        while (children.size() < limit && found != null && directory.isAbove(found)) {
+        Iterator<Name> rest = namesAfter(directory.child(after));
+        while (children.size() < limit && rest.hasNext()) {
+            Name found = rest.next();
+            if (!directory.isAbove(found)) {
+                break;
+            }
             int slash = found.path().indexOf('/', directory.path().length() + 1);
             if (slash < 0) {
                 children.add(at(found));
-                found = names.higher(found);
+
             } else {
-                found = names.ceiling(beyond(new Name(found.path().substring(0, slash))));
+                rest = namesBeyond(new Name(found.path().substring(0, slash)));
             }
         }
         return children;

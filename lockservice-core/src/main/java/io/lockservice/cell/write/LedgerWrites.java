@@ -16,6 +16,7 @@ import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
+import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and removes nodes with a {@link Ledger}. */
@@ -56,7 +57,7 @@ final class LedgerWrites {
                     "'" + parent.name() + "' is an ephemeral file and cannot have children; use another name");
         }
         boolean untilEmpty = request.lifetime() == CreateFile.Lifetime.UNTIL_EMPTY;
-        Reply tooLarge = tooLarge(Ledger.created(0, untilEmpty, request.attributes()));
+        Reply tooLarge = tooLarge(name, Ledger.created(0, untilEmpty, request.attributes()));
         if (tooLarge != null) {
             return tooLarge;
         }
@@ -82,7 +83,7 @@ final class LedgerWrites {
             return new Reply.Failed(Queries.notAFile(node.name()));
         }
         Ledger ledger = node.ledgerOrNew().withAttributes(request.attributes(), content == null);
-        Reply tooLarge = tooLarge(ledger);
+        Reply tooLarge = tooLarge(node.name(), ledger);
         if (tooLarge != null) {
             return tooLarge;
         }
@@ -101,13 +102,15 @@ final class LedgerWrites {
         return new Reply.Written(changed.stat(), false);
     }
 
-    private static @Nullable Reply tooLarge(Ledger ledger) {
-        return ledger.attributes().size() <= Ledger.MAX_ATTRIBUTES
-                        && Ledger.chars(ledger.attributes()) <= Ledger.MAX_ATTRIBUTE_CHARS
+    private @Nullable Reply tooLarge(Name name, Ledger ledger) {
+        int mostChars = name.isIn(Name.ZNODES) && state.has(Feature.LARGE_ZNODES)
+                ? Ledger.MAX_ZNODE_ATTRIBUTE_CHARS
+                : Ledger.MAX_ATTRIBUTE_CHARS;
+        return ledger.attributes().size() <= Ledger.MAX_ATTRIBUTES && Ledger.chars(ledger.attributes()) <= mostChars
                 ? null
                 : new Reply.Failed(Problem.badField(
                         "attributes",
-                        "a node has at most " + Ledger.MAX_ATTRIBUTES + " attributes with " + Ledger.MAX_ATTRIBUTE_CHARS
+                        "a node has at most " + Ledger.MAX_ATTRIBUTES + " attributes with " + mostChars
                                 + " characters in all; keep more in its content"));
     }
 

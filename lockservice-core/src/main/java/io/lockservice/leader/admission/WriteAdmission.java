@@ -28,9 +28,9 @@ public final class WriteAdmission {
             ProblemCode.REPLICA_TOO_OLD,
             "nothing was done: members can still go back to a version without this request; run lockctl upgrade finish");
 
-    private static final Problem TOO_OLD_FOR_NAME = new Problem(
+    private static final Problem TOO_OLD_FOR_ZNODE = new Problem(
             ProblemCode.REPLICA_TOO_OLD,
-            "nothing was done: members can still go back to a version without long and deep names; run lockctl upgrade finish");
+            "nothing was done: members can still go back to a version without long names and ACLs of znodes; run lockctl upgrade finish");
     private static final Problem LONG_NAME = new Problem(
             ProblemCode.BAD_NAME,
             "a lock, a handle, a rule and an ephemeral directory need a name of at most "
@@ -119,7 +119,7 @@ public final class WriteAdmission {
         if (needed == null || host.has(needed)) {
             return null;
         }
-        return needed == Feature.LONG_NAMES ? TOO_OLD_FOR_NAME : TOO_OLD;
+        return needed == Feature.LARGE_ZNODES ? TOO_OLD_FOR_ZNODE : TOO_OLD;
     }
 
     /** Only the leader checks this. Replicas apply what is in the log, because their settings may differ or may have changed since. */

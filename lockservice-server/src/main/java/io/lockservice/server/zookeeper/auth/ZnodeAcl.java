@@ -30,6 +30,9 @@ public record ZnodeAcl(List<Entry> entries) {
     static final String X509 = "x509";
     static final String IP = "ip";
 
+    /** Leaves room for the keys of the attributes, and for the mark of null data. */
+    private static final int MOST_CHARS = Ledger.MAX_ZNODE_ATTRIBUTE_CHARS - 64;
+
     private static final int ALL = 31;
     private static final Id ANYONE = new Id("world", "anyone");
     private static final ZnodeAcl OPEN = new ZnodeAcl(List.of(new Entry(ALL, ANYONE)));
@@ -122,7 +125,7 @@ public record ZnodeAcl(List<Entry> entries) {
                         .filter(each -> (entry.permissions() & each.bit) != 0)
                         .forEach(each -> words.add(each.word(id)));
             }
-            if (words.length() > Ledger.MAX_ATTRIBUTE_CHARS) {
+            if (words.length() > MOST_CHARS) {
                 throw invalid("an ACL is longer than a cell can store; use fewer entries, or shorter names");
             }
         }
@@ -136,7 +139,7 @@ public record ZnodeAcl(List<Entry> entries) {
                         "an ACL has the scheme auth, but the client has no login; give it a certificate, a SASL login or a digest login");
             }
             return own;
-        } else if (id.name().length() > Ledger.MAX_ATTRIBUTE_CHARS || !isValid(id)) {
+        } else if (id.name().length() > MOST_CHARS || !isValid(id)) {
             // The name may be a password by mistake, so the log does not get it.
             throw invalid(
                     "an ACL has an entry of the scheme '" + id.scheme()

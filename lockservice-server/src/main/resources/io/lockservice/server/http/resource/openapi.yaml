@@ -1950,7 +1950,7 @@ components:
       additionalProperties: false
       required: [name]
       properties:
-        name: {type: string, maxLength: 4096, description: the node}
+        name: {type: string, maxLength: 16384, description: the node}
         modes:
           type: array
           uniqueItems: true
@@ -2001,7 +2001,7 @@ components:
         `name` with `exists`, or with `instance`, `contentGeneration` or both; or one of `sequencer`, `session`, `epoch` and `turn`
       additionalProperties: false
       properties:
-        name: {type: string, maxLength: 4096, description: the node}
+        name: {type: string, maxLength: 16384, description: the node}
         exists: {type: boolean, description: whether the node exists}
         instance: {type: integer, format: int64, minimum: 0, description: the node is still this one}
         contentGeneration: {type: integer, format: int64, minimum: 0, description: the content is still this one}
@@ -2016,7 +2016,7 @@ components:
       required: [op, name]
       properties:
         op: {type: string, enum: [write, delete, mkdir, read, acquire, release, create, update, expect]}
-        name: {type: string, maxLength: 4096, description: the node}
+        name: {type: string, maxLength: 16384, description: the node}
         content: {type: string, description: 'for `write`, `create` and `update`: text'}
         contentBase64: {type: string, contentEncoding: base64, description: the same for bytes}
         ephemeral: {type: boolean, description: 'for `write`: a new file is deleted when the session ends'}
@@ -2030,7 +2030,7 @@ components:
         oneOf: {type: array, maxItems: 64, items: {type: string}}
     Attributes:
       type: object
-      description: strings that the cell does not interpret, with 8,192 characters in all. In `update`, an empty string removes its attribute
+      description: strings that the cell does not interpret, with 8,192 characters in all, or 65,536 for a znode. In `update`, an empty string removes its attribute
       maxProperties: 16
       additionalProperties: {type: string}
     InstanceRequest:
@@ -2705,7 +2705,7 @@ components:
         heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
         maxBodyBytes: {type: integer, description: the largest JSON body that the replica accepts}
         uncheckedInstances: {type: integer, description: the instances whose check no replica can run}
-        maxContentBytes: {type: integer, description: the largest content of a file that the replica accepts}
+        maxContentBytes: {type: integer, description: the largest content of a file that the replica accepts. A znode can always have 1 MiB}
         replicas: {type: array, items: {$ref: '#/components/schemas/Replica'}}
         sessions: {type: integer}
         nodes: {type: integer}

@@ -26,7 +26,12 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.AddWatchRequest;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.GetACLRequest;
+import org.apache.zookeeper.proto.GetACLResponse;
 import org.apache.zookeeper.proto.GetAllChildrenNumberRequest;
 import org.apache.zookeeper.proto.GetAllChildrenNumberResponse;
 import org.apache.zookeeper.proto.GetChildren2Request;
@@ -177,6 +182,25 @@ class DefaultSizesTest {
                     wire.call(OpCode.getData, new GetDataRequest("/large", false))
                             .as(new GetDataResponse())
                             .getData());
+        }
+    }
+
+    @Test
+    void anAclHasHundredsOfEntries() throws IOException {
+        List<ACL> acl = new ArrayList<>(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        IntStream.range(0, 200)
+                .forEach(i -> acl.add(
+                        new ACL(ZooDefs.Perms.ALL, new Id("sasl", "hdfs/node" + i + ".example.com@EXAMPLE.COM"))));
+        try (Wire wire = open()) {
+            assertEquals(
+                    Code.OK,
+                    wire.call(OpCode.create, new CreateRequest("/acl", null, acl, 0))
+                            .code());
+            assertEquals(
+                    acl,
+                    wire.call(OpCode.getACL, new GetACLRequest("/acl"))
+                            .as(new GetACLResponse())
+                            .getAcl());
         }
     }
 
