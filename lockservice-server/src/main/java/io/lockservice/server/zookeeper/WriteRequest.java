@@ -202,7 +202,10 @@ final class WriteRequest {
         String digits = data == null ? "" : new String(data, StandardCharsets.US_ASCII);
         long most = StateFromBackup.numberAt(System.currentTimeMillis() - CLOCK_ERROR_MS);
         if (!digits.matches("[0-9]{1,18}") || Long.parseLong(digits) > most) {
-            throw new ErrorReply(ErrorCode.BAD_ARGUMENTS);
+            throw new ErrorReply(
+                    ErrorCode.BAD_ARGUMENTS,
+                    Reason.REFUSED,
+                    "/zookeeper/zxid takes a decimal number of at most " + most);
         }
         operations.add(expect(znodes.root(), ZnodeAcl.Permission.ADMIN, null, null));
         operations.add(new Request.RaiseRevision(znodes.root(), Long.parseLong(digits)));

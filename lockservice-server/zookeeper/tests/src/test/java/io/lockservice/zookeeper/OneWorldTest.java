@@ -1,6 +1,7 @@
 package io.lockservice.zookeeper;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +29,9 @@ import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.X509Exception;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -74,7 +77,7 @@ class OneWorldTest {
     }
 
     /** As the manual sets it up. */
-    private static Listening as(@Nullable String principal) throws IOException {
+    private static ZKClientConfig config(@Nullable String principal) throws IOException {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
         config.setProperty("zookeeper.client.secure", "true");
@@ -88,7 +91,16 @@ class OneWorldTest {
                             + Files.readString(certificates.certificate(principal)));
             config.setProperty("zookeeper.ssl.keyStore.location", both.toString());
         }
-        return new Listening(new String[] {server.zooKeeper(1)}, config);
+        return config;
+    }
+
+    private static Listening as(@Nullable String principal) throws IOException {
+        return new Listening(new String[] {server.zooKeeper(1)}, config(principal));
+    }
+
+    private static String connectionsSeenBy(String principal) throws IOException, X509Exception {
+        int port = Integer.parseInt(server.zooKeeper(1).replaceFirst(".*:", ""));
+        return FourLetterWordMain.send4LetterWord("127.0.0.1", port, "cons", config(principal), 60_000);
     }
 
     private static String create(Listening who, String path, CreateMode mode)
@@ -222,6 +234,17 @@ class OneWorldTest {
                 .start();
         String said = new String(kazoo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, kazoo.waitFor(), said);
+    }
+
+    @Test
+    void onlyOperatorsSeeTheConnectionsOfOtherPrincipals() throws IOException, InterruptedException, X509Exception {
+        try (Listening ann = as("ann")) {
+            ann.await("SyncConnected");
+            String session = "sid=0x" + Long.toHexString(ann.client().getSessionId());
+            assertTrue(connectionsSeenBy("ann").contains(session));
+            assertTrue(connectionsSeenBy("operator").contains(session));
+            assertFalse(connectionsSeenBy("bob").contains(session));
+        }
     }
 
     @Test
