@@ -34,6 +34,7 @@ class RollingChangeTest {
             "http.allowedOrigins",
             "http.allowedHosts",
             "backup.directory",
+            "zookeeper.plainPrincipal",
             "tls.certificate",
             "tls.key",
             "tls.authority",

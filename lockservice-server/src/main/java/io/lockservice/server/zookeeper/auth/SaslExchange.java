@@ -16,11 +16,14 @@ import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One login by SASL. The protocol does not name the mechanism, but only DIGEST-MD5 begins with an empty token.
+ * One login by SASL. The protocol does not name the mechanism, but the first token tells them apart.
  *
  * <p>Threading: one thread at a time.
  */
 public final class SaslExchange {
+    /** The first byte of the first token of GSSAPI. That of DIGEST-MD5 is empty, or text. */
+    private static final byte GSSAPI_TAG = 0x60;
+
     private final JaasFile jaas;
     private final ZooKeeperLogins rules;
     private @Nullable SaslServer server;
@@ -36,13 +39,14 @@ public final class SaslExchange {
     /** Takes a token of the client, and returns the next one for it, if there is any. Blocks. */
     public byte @Nullable [] next(byte[] token) throws LoginException {
         if (server == null) {
-            kerberos = token.length == 0 ? null : jaas.kerberos();
-            if (token.length == 0 && !jaas.hasPasswords()) {
+            boolean isKerberos = token.length > 0 && token[0] == GSSAPI_TAG;
+            kerberos = isKerberos ? jaas.kerberos() : null;
+            if (isKerberos && kerberos == null) {
                 throw new LoginException(
-                        "the client uses DIGEST-MD5, but zookeeper.jaasFile has no passwords; let it use Kerberos");
-            } else if (token.length > 0 && kerberos == null) {
+                        "the client uses Kerberos, but zookeeper.jaasFile has no Krb5LoginModule; add one, or give the client a password");
+            } else if (!isKerberos && !jaas.hasPasswords()) {
                 throw new LoginException(
-                        "the client does not use DIGEST-MD5, and zookeeper.jaasFile has no Krb5LoginModule for Kerberos");
+                        "the client does not use Kerberos, and zookeeper.jaasFile has no passwords; add one, or give the client a keytab");
             }
         }
         PrivilegedExceptionAction<byte @Nullable []> step = () -> server().evaluateResponse(token);

@@ -1,0 +1,4 @@
+@NullMarked
+package io.lockservice.server.zookeeper.auth;
+
+import org.jspecify.annotations.NullMarked;
