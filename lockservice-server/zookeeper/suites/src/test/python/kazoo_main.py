@@ -6,6 +6,7 @@ import os
 import pathlib
 import socket
 import sys
+import tempfile
 
 import kazoo.testing.harness
 import kazoo.tests
@@ -14,6 +15,13 @@ import pytest
 TESTS = pathlib.Path(kazoo.tests.__file__).parent
 REPLICAS = 3
 EMPTY_KEEP_MS = 60_000
+
+# The superuser and the modules that kazoo's harness gives its ZooKeeper. The tests choose a module with ZOOKEEPER_JAAS_AUTH.
+SUPERUSER = "digest:super:D/InIHSb7yEEbrWz8b9l71RjZJU="
+MODULES = {
+    "digest": 'org.apache.zookeeper.server.auth.DigestLoginModule required user_jaasuser="jaas_password"',
+    "gssapi": 'com.sun.security.auth.module.Krb5LoginModule required keyTab="server.keytab" principal="zookeeper/127.0.0.1@KAZOOTEST.ORG"',
+}
 
 
 class Host:
@@ -53,15 +61,24 @@ class Replica:
 
 
 class Cell(list):
-    """Stands in for the harness's cluster. It starts when a test first asks for it."""
+    """Stands in for the harness's cluster. It starts when a test first asks for it, and anew for another kind of login."""
 
-    def __init__(self, host):
+    def __init__(self, host, directory):
         super().__init__()
-        self.host = host
+        self.host, self.directory = host, directory
+        self.login = None
 
     def get(self):
+        login = os.environ.get("ZOOKEEPER_JAAS_AUTH")
+        if self and login != self.login:
+            self.host.ask("close", self[0].cell)
+            self.clear()
         if not self:
-            cell = self.host.ask("cell", REPLICAS, EMPTY_KEEP_MS)
+            self.login, jaas = login, ""
+            if login:
+                jaas = pathlib.Path(self.directory, "server.jaas")
+                jaas.write_text(f"Server {{ {MODULES[login]}; }};")
+            cell = self.host.ask("cell", REPLICAS, EMPTY_KEEP_MS, jaas, SUPERUSER)
             self.extend(Replica(self.host, cell, number + 1) for number in range(REPLICAS))
             self.start()
         return self
@@ -100,9 +117,13 @@ class Reporter:
 
 def run(group, port):
     host = Host(port)
-    kazoo.testing.harness.get_global_cluster = Cell(host).get
     options = ["-v", "--tb=native", "-p", "no:cacheprovider", "--disable-warnings"]
-    status = pytest.main([*options, str(TESTS / f"{group}.py")], plugins=[Reporter(host, group)])
+    with tempfile.TemporaryDirectory() as directory:
+        kazoo.testing.harness.get_global_cluster = Cell(host, directory).get
+        if group == "test_sasl":
+            host.ask("kdc", directory)
+            os.environ.update(KRB5_TEST_ENV=directory, KRB5_CONFIG=f"{directory}/krb5.conf", KRB5CCNAME=f"{directory}/tickets")
+        status = pytest.main([*options, str(TESTS / f"{group}.py")], plugins=[Reporter(host, group)])
     sys.stdout.flush()
     if status in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED, pytest.ExitCode.NO_TESTS_COLLECTED):
         host.ask("done")

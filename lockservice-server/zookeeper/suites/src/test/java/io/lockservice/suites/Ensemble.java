@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -25,12 +26,15 @@ final class Ensemble implements AutoCloseable {
     private final LockServiceCell cell;
     private final Map<Integer, NetServer> relays = new HashMap<>();
 
-    /** {@code emptyKeepMs} is the time after which the cell deletes an empty container. */
-    Ensemble(Vertx vertx, int replicas, long emptyKeepMs) {
+    /** {@code emptyKeepMs} is the time after which the cell deletes an empty container. The last two texts may be empty. */
+    Ensemble(Vertx vertx, int replicas, long emptyKeepMs, String jaasFile, String superuser) {
         this.vertx = vertx;
         cell = LockServiceCell.builder()
                 .replicas(replicas)
                 .zooKeeper(true)
+                .zooKeeperLogins(
+                        jaasFile.isEmpty() ? null : Path.of(jaasFile),
+                        superuser.isEmpty() ? new String[0] : new String[] {superuser})
                 .setting("files.emptyKeepMs", emptyKeepMs)
                 .setting("files.maxContentBytes", CONTENT_BYTES)
                 .setting("calls.maxParts", 20_000)

@@ -75,7 +75,7 @@ class SuitesTest {
         ExecutorService pool = Executors.newFixedThreadPool(WORKERS);
         try {
             // The first cell loads the server's classes. That is slow while the workers start.
-            new Ensemble(vertx, 1, 1_000).close();
+            new Ensemble(vertx, 1, 1_000, "", "").close();
             List<Future<?>> runs = new ArrayList<>();
             for (Group group : groups) {
                 runs.add(pool.submit(() -> {

@@ -2,6 +2,7 @@ package io.lockservice.suites;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockservice.process.Kdc;
 import io.lockservice.suites.Results.State;
 import io.vertx.core.Vertx;
 import java.io.BufferedReader;
@@ -29,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  * begin TEST
  * end STATE MESSAGE           the test has PASSED or FAILED, or was SKIPPED
  * done                        the process has run all tests
- * cell REPLICAS EMPTY_KEEP_MS starts a cell; the reply is its number
+ * cell REPLICAS EMPTY_KEEP_MS JAAS_FILE SUPERUSER
+ *                             starts a cell; the reply is its number. The last two fields may be empty
+ * kdc DIRECTORY               starts kazoo's Kerberos realm, with krb5.conf, server.keytab and client.keytab in the directory
  * start CELL REPLICA PORT     the reply is the port
  * kill CELL REPLICA
  * close CELL
@@ -41,6 +44,7 @@ final class Worker {
     private final Results results;
     private final Path log;
     private final Map<Integer, Ensemble> cells = new HashMap<>();
+    private @Nullable Kdc kdc;
     private int lastCell;
     private @Nullable String running;
     private long beganNanos;
@@ -73,6 +77,9 @@ final class Worker {
             } finally {
                 process.destroyForcibly().waitFor();
                 cells.values().forEach(Ensemble::close);
+                if (kdc != null) {
+                    kdc.close();
+                }
             }
         }
         return hasEndedTest;
@@ -86,7 +93,7 @@ final class Worker {
         }
     }
 
-    private void serve(Socket socket) throws IOException {
+    private void serve(Socket socket) throws IOException, InterruptedException {
         socket.setSoTimeout((int) group.limit().toMillis());
         BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
         for (String line = in.readLine(); !"done".equals(line); line = in.readLine()) {
@@ -96,14 +103,14 @@ final class Worker {
             String reply;
             try {
                 reply = answer(line.split("\t", -1));
-            } catch (RuntimeException failed) {
+            } catch (RuntimeException | AssertionError failed) {
                 reply = "error " + failed.toString().replaceAll("\\s+", " ");
             }
             socket.getOutputStream().write((reply + "\n").getBytes(UTF_8));
         }
     }
 
-    private String answer(String[] fields) throws IOException {
+    private String answer(String[] fields) throws IOException, InterruptedException {
         switch (fields[0]) {
             case "found" -> {
                 return String.valueOf(results.found(group, fields[1]));
@@ -114,8 +121,16 @@ final class Worker {
             }
             case "end" -> end(Objects.requireNonNull(running), State.valueOf(fields[1]), fields[2]);
             case "cell" -> {
-                cells.put(++lastCell, new Ensemble(vertx, Integer.parseInt(fields[1]), Long.parseLong(fields[2])));
+                cells.put(
+                        ++lastCell,
+                        new Ensemble(
+                                vertx, Integer.parseInt(fields[1]), Long.parseLong(fields[2]), fields[3], fields[4]));
                 return String.valueOf(lastCell);
+            }
+            case "kdc" -> {
+                kdc = new Kdc(Path.of(fields[1]), "KAZOOTEST.ORG");
+                kdc.add("zookeeper/127.0.0.1", "server.keytab");
+                kdc.add("client", "client.keytab");
             }
             case "start" -> {
                 return String.valueOf(cell(fields[1]).start(Integer.parseInt(fields[2]), Integer.parseInt(fields[3])));

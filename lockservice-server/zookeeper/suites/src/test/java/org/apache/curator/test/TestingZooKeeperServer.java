@@ -17,6 +17,8 @@ public final class TestingZooKeeperServer implements Closeable {
     /** How often ZooKeeper looks for empty containers. Tests that wait for that set the property. */
     private static final String CONTAINER_MS = "znode.container.checkIntervalMs";
 
+    private static final String SUPER_DIGEST = "zookeeper.DigestAuthenticationProvider.superDigest";
+
     private static final long USUAL_CONTAINER_MS = 60_000;
 
     /** The least that a cell allows. */
@@ -68,7 +70,8 @@ public final class TestingZooKeeperServer implements Closeable {
             if (!BY_DIRECTORY.containsKey(spec.getDataDirectory())) {
                 List<InstanceSpec> all = ensemble.getInstanceSpecs();
                 long containerMs = Math.max(MIN_CONTAINER_MS, Long.getLong(CONTAINER_MS, USUAL_CONTAINER_MS));
-                String cell = Host.ask("cell", all.size(), containerMs);
+                String digest = System.getProperty(SUPER_DIGEST);
+                String cell = Host.ask("cell", all.size(), containerMs, "", digest == null ? "" : "digest:" + digest);
                 for (int i = 0; i < all.size(); i++) {
                     BY_DIRECTORY.put(all.get(i).getDataDirectory(), new Replica(cell, i + 1));
                 }
