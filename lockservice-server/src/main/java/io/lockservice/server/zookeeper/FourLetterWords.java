@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The four-letter words with which monitoring and clients ask about a server. Parsers expect ZooKeeper's labels, in its order. */
@@ -94,7 +95,7 @@ final class FourLetterWords {
             case "conf" ->
                 listening.get() + "minSessionTimeout=" + port.settings().get(Setting.ZOOKEEPER_MIN_SESSION_TIMEOUT_MS)
                         + "\nmaxSessionTimeout=" + port.settings().get(Setting.ZOOKEEPER_MAX_SESSION_TIMEOUT_MS)
-                        + "\nserverId=" + replicaId + "\n";
+                        + "\nserverId=" + replicaId + "\n" + quotas();
             case "srvr" -> now.ready() ? server(now, "") : notServing;
             case "stat" -> now.ready() ? server(now, "Clients:\n" + clients(asker, false)) : notServing;
             case "cons" -> now.ready() ? clients(asker, true) : notServing;
@@ -102,6 +103,19 @@ final class FourLetterWords {
             case "wchs" -> now.ready() ? watches() : notServing;
             default -> word + " is not executed because lockservice does not have it. " + insteadOf(word) + "\n";
         };
+    }
+
+    /** The copy of a tree checks these before it writes. */
+    private String quotas() {
+        return Stream.of(
+                        Setting.QUOTAS_NODES,
+                        Setting.QUOTAS_CONTENT_BYTES,
+                        Setting.QUOTAS_DIRECTORY_NODES,
+                        Setting.QUOTAS_DIRECTORY_CONTENT_BYTES,
+                        Setting.QUOTAS_PRINCIPAL_NODES,
+                        Setting.QUOTAS_PRINCIPAL_CONTENT_BYTES)
+                .map(each -> each.key() + "=" + port.settings().get(each) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String insteadOf(String word) {

@@ -142,7 +142,9 @@ final class Copy {
         if (!plan.isEmpty()) {
             TargetProbes.check(target, to, plan, findings);
         }
-        zxids.check(findings);
+        if (zxids.check(findings)) {
+            TreeChecks.checkQuotasOfCell(target, from, findings);
+        }
         progress.end();
         if (summary == null || findings.hasObstacles()) {
             findings.print(out, options.isDry());

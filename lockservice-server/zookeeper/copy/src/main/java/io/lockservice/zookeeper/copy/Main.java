@@ -113,13 +113,16 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command, and ends the process. */
     public static void main(String[] arguments) {
+        configureLibraries();
+        boolean isTerminal = CommandLine.Help.Ansi.AUTO.enabled();
+        System.exit(new Main(System.getenv(), writer(System.out), writer(System.err), isTerminal).run(arguments));
+    }
+
+    static void configureLibraries() {
         // ZooKeeper's decoder reads this limit once. The limit of each connection is lower.
         System.setProperty(ZKClientConfig.JUTE_MAXBUFFER, String.valueOf(Integer.MAX_VALUE / 2));
         // ZooKeeper's client verifies host names itself. Netty would also do it if the client's properties forbid it.
         System.setProperty("io.netty.handler.ssl.defaultEndpointVerificationAlgorithm", "NONE");
-        System.exit(
-                new Main(System.getenv(), writer(System.out), writer(System.err), CommandLine.Help.Ansi.AUTO.enabled())
-                        .run(arguments));
     }
 
     private static PrintWriter writer(OutputStream stream) {

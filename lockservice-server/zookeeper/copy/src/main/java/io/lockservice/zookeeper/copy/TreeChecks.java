@@ -4,6 +4,8 @@ import io.lockservice.zookeeper.copy.Ensemble.Reply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -15,6 +17,9 @@ import org.apache.zookeeper.data.ACL;
 final class TreeChecks {
     private static final String QUOTAS = Address.RESERVED + "/quota";
     private static final String LIMITS = "/zookeeper_limits";
+
+    private static final Pattern CELL_QUOTA =
+            Pattern.compile("(?m)^quotas\\.(\\w+(?:Nodes|Bytes)|nodes)=([0-9]{1,18})$");
 
     private TreeChecks() {}
 
@@ -105,6 +110,27 @@ final class TreeChecks {
         if (Window.result(source.probe(create)) != Code.UNIMPLEMENTED) {
             findings.warning(
                     "The source allows TTL nodes. They become persistent, because no request tells which znodes they are. Delete them in the target when their time is over. A cell cannot create any.");
+        }
+    }
+
+    /** Compares the tree alone with the quotas that a cell reports. It does not see what else the cell has. */
+    static void checkQuotasOfCell(Ensemble target, Tree tree, Findings findings) {
+        long bytes = tree.znodes().values().stream()
+                .mapToLong(each -> Math.max(0, each.data().length()))
+                .sum();
+        Matcher quota = CELL_QUOTA.matcher(target.conf());
+        while (quota.find()) {
+            boolean isOfBytes = quota.group(1).endsWith("Bytes");
+            long needed = isOfBytes ? bytes : tree.znodes().size();
+            if (needed > Long.parseLong(quota.group(2))) {
+                String text = "The tree has " + Progress.number(needed) + (isOfBytes ? " bytes" : " znodes")
+                        + ", which is above the cell's " + quota.group() + ". Raise it in cell.yaml";
+                if (quota.group(1).startsWith("principal")) {
+                    findings.warning(text + ", unless the copy is an operator.");
+                } else {
+                    findings.obstacle(text + ".");
+                }
+            }
         }
     }
 

@@ -17,18 +17,19 @@ final class Zxids {
         this.target = target;
     }
 
-    void check(Findings findings) {
+    /** Returns whether the target is a cell, because ZooKeeper knows no such request. */
+    boolean check(Findings findings) {
         Code code = Window.result(target.probe(Op.setData(PATH, wanted(), -1)));
         canRaise = code == Code.OK;
-        if (canRaise || target.zxid() > source.zxid()) {
-            return;
-        } else if (code == Code.NOAUTH) {
+        boolean isBelow = target.zxid() <= source.zxid();
+        if (isBelow && code == Code.NOAUTH) {
             findings.obstacle(
                     "The copy may not raise the cell's zxids above the source's. Give its login the permission ADMIN on / of the target, or log in as a superuser.");
-        } else if (code == Code.BADARGUMENTS) {
+        } else if (isBelow && code == Code.BADARGUMENTS) {
             findings.warning(
                     "The source's zxids are higher than a cell's can be. Programs that keep zxids as fencing tokens need a reset.");
         }
+        return code != Code.NONODE;
     }
 
     void raise() {
