@@ -124,13 +124,13 @@ final class ClientConnection {
         }
         socket.handler(bytes -> guard(() -> read(rest == null ? bytes : rest.appendBuffer(bytes))));
         socket.exceptionHandler(cause -> close(broken(cause)));
-        socket.closeHandler(closed -> close(Disconnect.BY_CLIENT));
+        socket.closeHandler(closed -> close(Disconnect.byClient()));
     }
 
     /** A client that ends without closing its socket leaves by a reset. */
     private static Disconnect broken(Throwable cause) {
         return cause instanceof IOException && !(cause instanceof SSLException)
-                ? Disconnect.BY_CLIENT
+                ? Disconnect.byClient()
                 : new Disconnect(Reason.TLS, "its bytes could not be read: " + cause);
     }
 
@@ -181,7 +181,7 @@ final class ClientConnection {
             out.add(Buffer.buffer(answer));
             out.flush();
             // A list of clients may be longer than the socket takes at once.
-            socket.write(Buffer.buffer()).onComplete(sent -> close(Disconnect.BY_CLIENT));
+            socket.write(Buffer.buffer()).onComplete(sent -> close(Disconnect.byClient()));
             return false;
         } else if (handshake == null && (length < 0 || length > MOST_FIRST_BYTES)) {
             throw new Disconnect(

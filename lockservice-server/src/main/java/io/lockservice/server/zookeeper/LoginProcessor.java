@@ -162,7 +162,7 @@ final class LoginProcessor {
         log.ended(new Disconnect(Reason.LOGIN, why));
         waits.after(LINGER_MS, () -> {
             // The log has its line already, because most clients leave first.
-            throw Disconnect.BY_CLIENT;
+            throw Disconnect.byClient();
         });
     }
 

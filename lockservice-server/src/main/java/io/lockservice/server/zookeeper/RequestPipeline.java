@@ -289,7 +289,7 @@ final class RequestPipeline {
             return false;
         } else if (call.op() == OpCode.CLOSE) {
             lease.end();
-            endAfterReply(Disconnect.BY_CLIENT);
+            endAfterReply(Disconnect.byClient());
             return askLeader(new Request.CloseSession(session, 0), FrameWriter.reply(call.xid(), ErrorCode.OK));
         } else if (!call.isCounted && !isWithinRate(call, caller.count(reads.cost(call)))) {
             return tryLater(RETRY_MS);

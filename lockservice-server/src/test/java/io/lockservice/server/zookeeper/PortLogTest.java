@@ -15,8 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PortLogTest {
-    private static final Disconnect MALFORMED = new Disconnect(Reason.MALFORMED, "wrong");
-
+    private final Disconnect malformed = new Disconnect(Reason.MALFORMED, "wrong");
     private final ServerStats stats = new ServerStats();
     private final List<String> lines = new ArrayList<>();
     private long nanos;
@@ -44,7 +43,7 @@ final class PortLogTest {
     @Test
     void ordinaryErrorsAndClientsThatLeaveHaveNoLine() {
         client("10.0.0.7:4000").refused(ErrorReply.of(Problem.noSuchNode(Name.root("paris"))));
-        client("10.0.0.7:4000").ended(Disconnect.BY_CLIENT);
+        client("10.0.0.7:4000").ended(Disconnect.byClient());
         assertEquals(List.of(), lines);
         assertEquals(0, stats.cutOff());
     }
@@ -52,10 +51,10 @@ final class PortLogTest {
     @Test
     void aNoisyClientHidesNoOtherClientAndNoOtherReason() {
         for (int port = 1; port <= 50; port++) {
-            client("10.0.0.7:" + port).ended(MALFORMED);
+            client("10.0.0.7:" + port).ended(malformed);
         }
         assertEquals(PortLog.LINES_OF_ONE, lines.size());
-        client("10.0.0.8:1").ended(MALFORMED);
+        client("10.0.0.8:1").ended(malformed);
         client("10.0.0.7:1").ended(new Disconnect(Reason.TLS, "plain"));
         assertEquals(PortLog.LINES_OF_ONE + 2, lines.size());
         assertEquals(52, stats.cutOff());
@@ -64,7 +63,7 @@ final class PortLogTest {
     @Test
     void theEndOfAPeriodSaysHowManyLinesAreLeftOut() {
         for (int host = 0; host < PortLog.LINES + 7; host++) {
-            client("10.0.0." + host + ":1").ended(MALFORMED);
+            client("10.0.0." + host + ":1").ended(malformed);
         }
         nanos = PortLog.PERIOD_NANOS - 1;
         log.endPeriods(false);
@@ -74,7 +73,7 @@ final class PortLogTest {
         nanos++;
         log.endPeriods(false);
         assertEquals(List.of("WARNING left out 7 more lines about ZooKeeper clients: malformed"), lines);
-        client("10.0.0.1:1").ended(MALFORMED);
+        client("10.0.0.1:1").ended(malformed);
         assertEquals(2, lines.size());
     }
 

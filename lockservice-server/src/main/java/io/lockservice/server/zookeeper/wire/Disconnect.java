@@ -8,9 +8,6 @@ import org.jspecify.annotations.Nullable;
  * cannot tell it the cause, so the log does.
  */
 public final class Disconnect extends RuntimeException {
-    /** The client has left, or has asked for the end. Only this end has no line in the log. */
-    public static final Disconnect BY_CLIENT = new Disconnect(null, "the client has left", null);
-
     private static final long serialVersionUID = 1;
 
     private final @Nullable Reason reason;
@@ -32,7 +29,12 @@ public final class Disconnect extends RuntimeException {
         this.problem = problem;
     }
 
-    /** Null only for {@link #BY_CLIENT}. */
+    /** The client has left, or has asked for the end. Only this end has no line in the log. */
+    public static Disconnect byClient() {
+        return new Disconnect(null, "the client has left", null);
+    }
+
+    /** Null only for {@link #byClient}. */
     public @Nullable Reason reason() {
         return reason;
     }
