@@ -13,7 +13,7 @@
 
   <artifactId>lockservice-zookeeper-programs</artifactId>
   <name>lockservice-zookeeper-programs</name>
-  <description>Runs Kafka, Patroni and ClickHouse on a cell whose replicas fail.</description>
+  <description>Runs Kafka, Dubbo, Patroni and ClickHouse on a cell.</description>
 
   <properties>
     <module.name>io.lockservice.programs</module.name>
@@ -30,6 +30,26 @@
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-server</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- For lockctl.jar, which makes certificates. -->
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only so that the copy command is built first. Its libraries stay off the class path. -->
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-zookeeper-copy</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- The broker. It brings Kafka's and ZooKeeper's clients along. -->
     <dependency>
@@ -72,6 +92,16 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- Only the profile fetches Dubbo. -->
+          <testExcludes>
+            <testExclude>**/DubboNode.java</testExclude>
+          </testExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
       </plugin>
@@ -89,6 +119,21 @@
     <profile>
       <!-- Runs these tests, also if maven.test.skip leaves out those of the other modules. -->
       <id>zookeeper-programs</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.dubbo</groupId>
+          <artifactId>dubbo</artifactId>
+          <version>3.3.6</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Dubbo reaches ZooKeeper through it, but does not bring it along. -->
+        <dependency>
+          <groupId>org.apache.curator</groupId>
+          <artifactId>curator-x-discovery</artifactId>
+          <version>${curator.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -96,7 +141,39 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <skip>false</skip>
+              <testExcludes combine.self="override"/>
             </configuration>
+          </plugin>
+          <!-- ZooKeeper's server, apart from the older version that Kafka brings along. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>zookeeper</id>
+                <phase>process-test-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/zookeeper</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                  <overWriteReleases>true</overWriteReleases>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.apache.zookeeper</groupId>
+                      <artifactId>zookeeper</artifactId>
+                      <version>${zookeeper.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.zookeeper</groupId>
+                      <artifactId>zookeeper-jute</artifactId>
+                      <version>${zookeeper.version}</version>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -106,6 +183,9 @@
               <skipTests>false</skipTests>
               <systemPropertyVariables>
                 <server.jar>${project.basedir}/../../target/lockservice-server.jar</server.jar>
+                <lockctl.jar>${project.basedir}/../../../lockservice-client/target/lockctl.jar</lockctl.jar>
+                <copy.jar>${project.basedir}/../copy/target/lockservice-zookeeper-copy.jar</copy.jar>
+                <reference.jars>${project.build.directory}/zookeeper/*</reference.jars>
                 <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
               </systemPropertyVariables>
             </configuration>

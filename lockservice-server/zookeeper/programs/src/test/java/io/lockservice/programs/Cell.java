@@ -4,46 +4,70 @@ import static io.lockservice.process.CellProcesses.ALL;
 
 import io.lockservice.process.CellProcesses;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.common.X509Exception;
-import org.apache.zookeeper.data.Stat;
 
-/** Three processes of the server's jar, with the default settings and a port for ZooKeeper clients. */
-final class Cell implements AutoCloseable {
-    private static final int SESSION_TIMEOUT_MS = 30_000;
+/** Three processes of the server's jar, with a port for ZooKeeper clients. All settings but those for logins are the defaults. */
+final class Cell implements Ensemble {
     private static final String CONNECTIONS = "Connections: ";
 
     private final CellProcesses processes;
     private final Loopback http;
     private final Loopback zooKeeper;
+    private final Loopback plain;
+    private final Security security;
     private final Set<Integer> answering = new TreeSet<>(ALL);
 
-    Cell(Path directory) throws IOException {
+    Cell(Path directory, Security security) throws IOException {
+        this.security = security;
         processes = new CellProcesses(directory, "-Xmx384m", "-XX:+UseSerialGC");
         zooKeeper = new Loopback(processes.openZooKeeper());
         http = new Loopback(
                 ALL.stream().map(id -> processes.uri(id, "").getPort()).toList());
+        plain = security == Security.TLS ? Loopback.freeFor(ALL) : zooKeeper;
+        if (security == Security.SASL) {
+            processes.configure("zookeeper: {jaasFile: '%s', superusers: ['sasl:admin']}"
+                    .formatted(new Credentials(directory).serverJaas()));
+        } else if (security == Security.TLS) {
+            String yaml = Files.readString(processes.config());
+            for (int replica : ALL) {
+                String port = "zookeeper: " + zooKeeper.port(replica);
+                yaml = yaml.replace(port, port + ", zookeeperPlain: " + plain.port(replica));
+            }
+            Files.writeString(processes.config(), yaml + "tls: {http: true}\nzookeeper: {plainPrincipal: legacy}\n");
+        }
     }
 
-    String connectString() {
+    @Override
+    public String connectString() {
         return zooKeeper.addresses(ALL);
+    }
+
+    @Override
+    public String plainConnectString() {
+        return plain.addresses(ALL);
     }
 
     List<Integer> zooKeeperPorts() {
         return zooKeeper.ports();
     }
 
-    /** Starts all replicas, and waits until any one of them may fail. */
-    void start() throws InterruptedException {
+    /** Starts all replicas. Waits until any one of them may fail or, with TLS, until each one serves. */
+    @Override
+    public void start() throws InterruptedException {
         processes.startAll();
-        processes.awaitAllReady();
+        if (security == Security.TLS) {
+            ALL.forEach(replica -> Znodes.awaitService(plain.address(replica)));
+        } else {
+            processes.awaitAllReady();
+        }
     }
 
     /** Starts a killed replica, and waits until any replica may fail. */
@@ -100,17 +124,10 @@ final class Cell implements AutoCloseable {
     /** The session that owns each of these znodes. A znode that does not exist is an error. */
     Map<String, Long> owners(List<String> znodes) throws Exception {
         Map<String, Long> owners = new TreeMap<>();
-        ZooKeeper client = new ZooKeeper(zooKeeper.addresses(List.copyOf(answering)), SESSION_TIMEOUT_MS, event -> {});
-        try {
-            // Requests are answered in order, so the reads see all that came before the sync.
-            client.sync("/", (status, path, context) -> {}, null);
+        try (Znodes client = Znodes.withoutLogin(zooKeeper.addresses(List.copyOf(answering)))) {
             for (String znode : znodes) {
-                Stat stat = new Stat();
-                client.getData(znode, false, stat);
-                owners.put(znode, stat.getEphemeralOwner());
+                owners.put(znode, client.stat(znode).getEphemeralOwner());
             }
-        } finally {
-            client.close();
         }
         return owners;
     }

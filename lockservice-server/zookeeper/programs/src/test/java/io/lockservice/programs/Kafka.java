@@ -56,21 +56,24 @@ final class Kafka implements Program {
 
     @Override
     public void start(int node) throws IOException {
-        String config = """
-                broker.id=%d
+        startBroker(brokers, node, """
                 listeners=PLAINTEXT://%s
                 zookeeper.connect=%s
+                """.formatted(listeners.address(node), cell));
+    }
+
+    /** Starts a broker with these lines in its configuration. */
+    static void startBroker(Processes brokers, int node, String settings, String... jvmOptions) throws IOException {
+        String config = settings + """
+                broker.id=%d
                 log.dirs=data
                 auto.create.topics.enable=false
                 # The cleaner's buffer would take a third of the heap.
                 log.cleaner.enable=false
-                """.formatted(node, listeners.address(node), cell);
-        List<String> options = List.of(
-                "-Xmx384m",
-                "-XX:+UseSerialGC",
-                "-Dorg.slf4j.simpleLogger.showDateTime=true",
-                "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
-        List<String> command = Programs.java(kafka.Kafka.class, System.getProperty("java.class.path"), options);
+                """.formatted(node);
+        List<String> options = new ArrayList<>(Processes.JVM_OPTIONS);
+        options.addAll(List.of(jvmOptions));
+        List<String> command = Programs.java(kafka.Kafka.class, Processes.CLASS_PATH, options);
         command.add(brokers.file(node, "server.properties", config));
         brokers.start(node, command);
     }

@@ -6,11 +6,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The numbered processes of one program. Each has a directory, with its output in the file {@code log}. */
 final class Processes implements AutoCloseable {
+    static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    /** A small heap, and the time in each line of the log. */
+    static final List<String> JVM_OPTIONS = List.of(
+            "-Xmx384m",
+            "-XX:+UseSerialGC",
+            "-Dorg.slf4j.simpleLogger.showDateTime=true",
+            "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
+
     private final Path directory;
     private final String name;
     private final Map<Integer, Process> running = new ConcurrentHashMap<>();
@@ -38,6 +48,14 @@ final class Processes implements AutoCloseable {
     /** The processes that were started and not killed. */
     Set<Integer> running() {
         return Set.copyOf(running.keySet());
+    }
+
+    /** Sends SIGTERM to a process, and waits for its end. */
+    void stop(int id) {
+        Process process = Objects.requireNonNull(running.get(id));
+        process.destroy();
+        Waiting.until(name + " " + id + " stops", () -> !process.isAlive());
+        running.remove(id);
     }
 
     /** Sends SIGKILL to a process and all that descend from it, and waits for its end. */

@@ -2,6 +2,7 @@ package io.lockservice.programs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.programs.Ensemble.Security;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -22,7 +23,7 @@ final class ProgramsTest {
 
     @Test
     void kafka() throws Exception {
-        try (Cell cell = new Cell(directory);
+        try (Cell cell = new Cell(directory, Security.NONE);
                 Program program = new Kafka(directory, cell.connectString())) {
             survivesFaults(cell, program);
         }
@@ -30,7 +31,7 @@ final class ProgramsTest {
 
     @Test
     void patroni() throws Exception {
-        try (Cell cell = new Cell(directory);
+        try (Cell cell = new Cell(directory, Security.NONE);
                 Program program = new Patroni(directory, cell.connectString())) {
             survivesFaults(cell, program);
         }
@@ -38,7 +39,7 @@ final class ProgramsTest {
 
     @Test
     void clickHouse() throws Exception {
-        try (Cell cell = new Cell(directory);
+        try (Cell cell = new Cell(directory, Security.NONE);
                 Program program = new ClickHouse(directory, cell.zooKeeperPorts())) {
             survivesFaults(cell, program);
         }

@@ -1,4 +1,4 @@
-/** Runs programs that were made for ZooKeeper, unchanged, on a cell whose replicas fail. */
+/** Runs programs that were made for ZooKeeper, unchanged, on a cell. */
 @NullMarked
 package io.lockservice.programs;
 
