@@ -21,7 +21,7 @@
     <!-- It is a program in the packages, and no library. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <javadoc.skip>true</javadoc.skip>
   </properties>
 
   <dependencyManagement>

@@ -66,6 +66,8 @@ final class Copy {
         Findings findings = new Findings();
         source.sync();
         target.sync();
+        source.tryBatches();
+        target.tryBatches();
         // The probe takes a zxid of the source, so it comes before the source has to stand still.
         TreeChecks.warnOfLifetimes(source, findings);
         source.sync();

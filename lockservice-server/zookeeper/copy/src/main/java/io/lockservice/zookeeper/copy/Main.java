@@ -119,6 +119,7 @@ public final class Main implements Callable<Integer> {
     }
 
     static void configureLibraries() {
+        ClientLog.clear();
         // ZooKeeper's decoder reads this limit once. The limit of each connection is lower.
         System.setProperty(ZKClientConfig.JUTE_MAXBUFFER, String.valueOf(Integer.MAX_VALUE / 2));
         // ZooKeeper's client verifies host names itself. Netty would also do it if the client's properties forbid it.

@@ -3,10 +3,10 @@ package io.lockservice.zookeeper.copy;
 import io.lockservice.zookeeper.copy.Ensemble.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -26,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  * ACL that is wider than their own, and the next plan goes on from there.
  */
 final class PlanWriter {
-    /** Every cell takes a multi of this size, whatever its {@code calls.maxParts}. */
-    private static final int BATCH_OPERATIONS = 128;
-
-    private static final int BATCH_BYTES = 256 << 10;
     private static final byte[] NO_DATA = {};
 
     private final Ensemble source;
@@ -42,44 +39,8 @@ final class PlanWriter {
     /** The znodes that are gone from the source, or have another ACL, since the plan was made. The next run copies them. */
     private final Set<String> skipped = ConcurrentHashMap.newKeySet();
 
-    /** Collects what fits into one multi. */
-    private final class Batch<T> {
-        private final Function<List<T>, CompletableFuture<?>> send;
-        private List<T> items = new ArrayList<>();
-        private long bytes;
-
-        Batch(Function<List<T>, CompletableFuture<?>> send) {
-            this.send = send;
-        }
-
-        void add(T item, long itemBytes) {
-            makeRoom(1, itemBytes);
-            items.add(item);
-            bytes += itemBytes;
-        }
-
-        void makeRoom(int count, long moreBytes) {
-            if (items.size() + count > BATCH_OPERATIONS || bytes + moreBytes > BATCH_BYTES) {
-                flush();
-            }
-        }
-
-        private void flush() {
-            List<T> full = items;
-            if (!full.isEmpty()) {
-                window.start(bytes + (long) Window.REQUEST_BYTES * full.size(), () -> send.apply(full));
-            }
-            items = new ArrayList<>();
-            bytes = 0;
-        }
-
-        void finish() {
-            flush();
-            window.await();
-        }
-    }
-
     /** A change with the data for its next write. */
+    @SuppressWarnings("ArrayRecordComponent")
     private record Filled(Change change, byte @Nullable [] data) {}
 
     private PlanWriter(Ensemble source, Ensemble target, Progress progress) {
@@ -102,7 +63,7 @@ final class PlanWriter {
     }
 
     private void delete(List<String> paths) {
-        Batch<Op> batch = new Batch<>(this::send);
+        Batch<Op> batch = new Batch<>(window, this::send);
         paths.forEach(path ->
                 batch.add(Op.delete(inTarget(path), -1), 3L * inTarget(path).length()));
         batch.finish();
@@ -130,8 +91,10 @@ final class PlanWriter {
                                 .count(),
                         TreeMap::new,
                         Collectors.toList()));
-        Batch<Change> batch =
-                new Batch<>(some -> fill(some, change -> change.writes() == 0).thenCompose(this::sendCreations));
+        Batch<Change> batch = new Batch<>(
+                window,
+                some -> fill(some, change -> change.writes() == 0)
+                        .thenCompose(all -> splitIfGrown(all, this::sendCreations)));
         for (List<Change> level : levels.values()) {
             for (Change change : level) {
                 if (!change.path().equals(Tree.TOP) && skipped.contains(Tree.parent(change.path()))) {
@@ -167,7 +130,7 @@ final class PlanWriter {
     }
 
     private void raiseCounts(Collection<Change> changes) {
-        Batch<Op> batch = new Batch<>(this::send);
+        Batch<Op> batch = new Batch<>(window, this::send);
         for (Change change : changes) {
             if (skipped.contains(change.path()) || (change.writes() <= 1 && change.spareChildren() == 0)) {
                 continue;
@@ -180,17 +143,19 @@ final class PlanWriter {
             String spare = inTarget(change.path() + spareName);
             for (long i = 0; i < change.spareChildren(); i++) {
                 // Both are in one multi, so the child never exists.
-                batch.makeRoom(2, 2 * bytes);
-                batch.add(Op.create(spare, NO_DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT), bytes);
-                batch.items.add(Op.delete(spare, -1));
-                batch.bytes += bytes;
+                batch.addTogether(
+                        List.of(
+                                Op.create(spare, NO_DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+                                Op.delete(spare, -1)),
+                        2 * bytes);
             }
         }
         batch.finish();
     }
 
     private void writeData(Collection<Change> changes) {
-        Batch<Change> batch = new Batch<>(some -> fill(some, change -> true).thenCompose(this::sendData));
+        Batch<Change> batch = new Batch<>(
+                window, some -> fill(some, change -> true).thenCompose(all -> splitIfGrown(all, this::sendData)));
         for (Change change : changes) {
             if (change.writes() > 0 && !skipped.contains(change.path())) {
                 batch.add(change, bytes(change) + change.wanted().data().length());
@@ -206,17 +171,21 @@ final class PlanWriter {
             return target.setData(path, only.data(), lastVersion(only.change()))
                     .thenAccept(reply -> check(reply, path, 1));
         }
-        // Data that have grown since the plan must not make the multi too long.
-        if (all.stream()
-                        .mapToLong(each -> each.data() == null ? 0 : each.data().length)
-                        .sum()
-                > 2 * BATCH_BYTES) {
-            return CompletableFuture.allOf(
-                    all.stream().map(each -> sendData(List.of(each))).toArray(CompletableFuture<?>[]::new));
-        }
+
         return send(all.stream()
                 .map(each -> Op.setData(inTarget(each.change().path()), each.data(), lastVersion(each.change())))
                 .toList());
+    }
+
+    /** Data that have grown since the plan must not make a multi too long. */
+    private static CompletableFuture<Void> splitIfGrown(
+            List<Filled> all, Function<List<Filled>, CompletableFuture<?>> send) {
+        long bytes = all.stream()
+                .map(Filled::data)
+                .mapToLong(data -> data == null ? 0 : data.length)
+                .sum();
+        Stream<List<Filled>> parts = bytes > 2 * Batch.BYTES ? all.stream().map(List::of) : Stream.of(all);
+        return CompletableFuture.allOf(parts.map(send).toArray(CompletableFuture<?>[]::new));
     }
 
     private static int lastVersion(Change change) {
@@ -228,23 +197,24 @@ final class PlanWriter {
      * under an ACL that the source has changed since.
      */
     private CompletableFuture<List<Filled>> fill(List<Change> changes, Predicate<Change> needsData) {
-        List<CompletableFuture<Optional<Filled>>> all = changes.stream()
-                .map(change -> needsData.test(change)
-                        ? fill(change)
-                        : CompletableFuture.completedFuture(Optional.of(new Filled(change, NO_DATA))))
+        List<String> paths = changes.stream()
+                .filter(needsData)
+                .map(change -> source.address().resolve(change.path()))
                 .toList();
-        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
-                        all.stream().flatMap(each -> each.join().stream()).toList());
-    }
-
-    private CompletableFuture<Optional<Filled>> fill(Change change) {
-        return source.data(source.address().resolve(change.path())).thenApply(reply -> {
-            if (reply.isOk() && change.wanted().stamp().hasAclOf(reply.stat())) {
-                return Optional.of(new Filled(change, reply.value()));
+        return source.data(paths).thenApply(all -> {
+            Iterator<Reply<byte[]>> replies = all.iterator();
+            List<Filled> filled = new ArrayList<>();
+            for (Change change : changes) {
+                Reply<byte[]> reply = needsData.test(change) ? replies.next() : null;
+                if (reply == null) {
+                    filled.add(new Filled(change, NO_DATA));
+                } else if (reply.isOk() && change.wanted().stamp().hasAclOf(reply.stat())) {
+                    filled.add(new Filled(change, reply.value()));
+                } else {
+                    skipped.add(change.path());
+                }
             }
-            skipped.add(change.path());
-            return Optional.empty();
+            return filled;
         });
     }
 

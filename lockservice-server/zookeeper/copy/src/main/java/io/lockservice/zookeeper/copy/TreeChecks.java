@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.ACL;
 
@@ -100,8 +99,7 @@ final class TreeChecks {
 
     /** No request tells a container or a TTL node from a persistent znode. So this finds out whether the source can have any. */
     static void warnOfLifetimes(Ensemble source, Findings findings) {
-        // ZooKeeper 3.4 has neither kind, and would end the connection at the probe.
-        if (Window.result(source.acl(ZooDefs.CONFIG_NODE)).code() == Code.NONODE) {
+        if (source.isOldest()) {
             return;
         }
         findings.warning("If the tree has containers, they become persistent: no request tells which znodes they are.");

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a tree, one level after the other. Its programs may change it meanwhile. */
 final class TreeReader {
+    /** The progress moves after this many znodes. */
+    private static final int SLICE = 10_000;
+
     private final Ensemble ensemble;
     private final Address address;
     private final Tree earlier;
@@ -73,20 +76,23 @@ final class TreeReader {
     /** The ACL comes first, because its reply tells how large the data are. Returns the next level. */
     private List<Visit> readLevel(List<Visit> level) {
         List<Visit> next = new ArrayList<>();
-        for (int from = 0; from < level.size(); from += 10_000) {
-            List<Visit> slice = level.subList(from, Math.min(level.size(), from + 10_000));
+        for (int from = 0; from < level.size(); from += SLICE) {
+            List<Visit> slice = level.subList(from, Math.min(level.size(), from + SLICE));
             slice.forEach(visit -> window.start(0, () -> readAcl(visit)));
             window.await();
+            Batch<Visit> batch = new Batch<>(window, this::readData);
             for (Visit visit : slice) {
                 boolean isWanted = visit.code == Code.OK && !visit.isEphemeral;
                 if (isWanted && visit.data == null) {
-                    window.start(visit.length, () -> readData(visit));
+                    batch.add(
+                            visit,
+                            visit.length + 3L * address.resolve(visit.path).length());
                 }
                 if (isWanted && visit.hasChildren) {
                     window.start(0, () -> readChildren(visit));
                 }
             }
-            window.await();
+            batch.finish();
             slice.forEach(visit -> add(visit, next));
             progress.add(slice.size());
         }
@@ -117,13 +123,20 @@ final class TreeReader {
         });
     }
 
-    private CompletableFuture<?> readData(Visit visit) {
-        return ensemble.data(address.resolve(visit.path)).thenAccept(reply -> {
-            if (visit.accepts(reply)) {
-                visit.data = Znode.Data.of(reply.value());
-                visit.version = Integer.toUnsignedLong(reply.stat().getVersion());
-            }
-        });
+    private CompletableFuture<?> readData(List<Visit> visits) {
+        return ensemble.data(visits.stream()
+                        .map(visit -> address.resolve(visit.path))
+                        .toList())
+                .thenAccept(replies -> {
+                    for (int i = 0; i < visits.size(); i++) {
+                        Visit visit = visits.get(i);
+                        Reply<byte[]> reply = replies.get(i);
+                        if (visit.accepts(reply)) {
+                            visit.data = Znode.Data.of(reply.value());
+                            visit.version = Integer.toUnsignedLong(reply.stat().getVersion());
+                        }
+                    }
+                });
     }
 
     private CompletableFuture<?> readChildren(Visit visit) {

@@ -96,19 +96,19 @@ final class Clients {
         return acl;
     }
 
-    static void create(ZooKeeper client, String path, String data, List<ACL> acl)
+    static void put(ZooKeeper client, String path, String data, List<ACL> acl)
             throws KeeperException, InterruptedException {
         client.create(path, bytes(data), acl, CreateMode.PERSISTENT);
     }
 
-    static void create(ZooKeeper client, String... paths) throws KeeperException, InterruptedException {
+    static void put(ZooKeeper client, String... paths) throws KeeperException, InterruptedException {
         for (String path : paths) {
-            create(client, path, path, Ids.OPEN_ACL_UNSAFE);
+            put(client, path, path, Ids.OPEN_ACL_UNSAFE);
         }
     }
 
-    /** Creates the children {@code prefix0}, {@code prefix1} and so on, with the data "secret". */
-    static void createMany(ZooKeeper client, String prefix, int count, List<ACL> acl)
+    /** Creates znodes with the data "secret", whose paths are the prefix and a number. */
+    static void putMany(ZooKeeper client, String prefix, int count, List<ACL> acl)
             throws KeeperException, InterruptedException {
         for (int from = 0; from < count; from += 100) {
             client.multi(IntStream.range(from, Math.min(count, from + 100))

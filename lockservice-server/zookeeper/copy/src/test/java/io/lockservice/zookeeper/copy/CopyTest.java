@@ -5,10 +5,10 @@ import static io.lockservice.zookeeper.copy.Clients.SUPERUSER;
 import static io.lockservice.zookeeper.copy.Clients.bytes;
 import static io.lockservice.zookeeper.copy.Clients.connect;
 import static io.lockservice.zookeeper.copy.Clients.copy;
-import static io.lockservice.zookeeper.copy.Clients.create;
-import static io.lockservice.zookeeper.copy.Clients.createMany;
 import static io.lockservice.zookeeper.copy.Clients.describe;
 import static io.lockservice.zookeeper.copy.Clients.only;
+import static io.lockservice.zookeeper.copy.Clients.put;
+import static io.lockservice.zookeeper.copy.Clients.putMany;
 import static io.lockservice.zookeeper.copy.Clients.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -141,9 +141,9 @@ class CopyTest {
         String server = version.equals("3.4") ? oldest : current;
         String top = "/move" + version;
         ZooKeeper old = client(server, OWNER);
-        create(old, top, top + "/gone", top + "/gone/child", top + "/again", top + "/again/child", top + "/same é");
+        put(old, top, top + "/gone", top + "/gone/child", top + "/again", top + "/again/child", top + "/same é");
         old.create(top + "/null", null, Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
-        create(old, top + "/secret", "first", only(OWNER));
+        put(old, top + "/secret", "first", only(OWNER));
         write(old, top + "/again", "old", 300);
         for (int i = 0; i < 70; i++) {
             old.delete(old.create(top + "/n", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL), -1);
@@ -158,7 +158,7 @@ class CopyTest {
         for (String path : List.of("/lock", "/gone/child", "/gone", "/again/child", "/again")) {
             old.delete(top + path, -1);
         }
-        create(old, top + "/again", top + "/new");
+        put(old, top + "/again", top + "/new");
         write(old, top + "/secret", "second", 1);
         long token = old.exists(top + "/secret", false).getMzxid();
         copy("--final", server, inCell, top)
@@ -178,7 +178,7 @@ class CopyTest {
 
     @Test
     void chrootsMoveATreeToAnotherPathAndToTheRoot() throws Exception {
-        create(zk, "/chroot", "/chroot/a", "/chroot/a/b");
+        put(zk, "/chroot", "/chroot/a", "/chroot/a/b");
         copy("--final", current + "/chroot", inCell + "/elsewhere").is(0);
         assertEquals(describe(zk, "/chroot"), describe(cellClient, "/elsewhere"));
         copy(current + "/chroot", inCell + "/missing", "/a").is(3, "The target has no /missing");
@@ -190,7 +190,7 @@ class CopyTest {
             copy("--final", root, inCell + "/root").is(0);
             assertEquals(describe(zk, "/chroot/a"), describe(cellClient, "/root/a"));
             assertEquals(List.of("a"), cellClient.getChildren("/root", false));
-            create(zk, "/chroot/zookeeper");
+            put(zk, "/chroot/zookeeper");
             copy(current + "/chroot", root).is(3, "would replace the target's own /zookeeper");
         }
     }
@@ -198,17 +198,13 @@ class CopyTest {
     @Test
     void aDryRunNamesEveryObstacleAndNoRunWritesBeforeTheyAreGone() throws Exception {
         String deep = "/dry" + ("/" + "n".repeat(9_000)).repeat(2);
-        create(zk, "/dry", deep.substring(0, deep.lastIndexOf('/')), deep, "/dry/fine", "/zookeeper/quota/dry");
-        create(zk, "/zookeeper/quota/dry/zookeeper_limits", "count=100,bytes=-1", OPEN);
-        create(zk, "/dry/unreadable", "", only("other:green"));
-        create(
-                zk,
-                "/dry/hidden",
-                "",
-                new ArrayList<>(List.of(only("other:green").get(0), Ids.READ_ACL_UNSAFE.get(0))));
-        create(zk, "/dry/fixed", "", Ids.READ_ACL_UNSAFE);
-        create(zk, "/dry/fixed/child");
-        create(
+        put(zk, "/dry", deep.substring(0, deep.lastIndexOf('/')), deep, "/dry/fine", "/zookeeper/quota/dry");
+        put(zk, "/zookeeper/quota/dry/zookeeper_limits", "count=100,bytes=-1", OPEN);
+        put(zk, "/dry/unreadable", "", only("other:green"));
+        put(zk, "/dry/hidden", "", new ArrayList<>(List.of(only("other:green").get(0), Ids.READ_ACL_UNSAFE.get(0))));
+        put(zk, "/dry/fixed", "", Ids.READ_ACL_UNSAFE);
+        put(zk, "/dry/fixed/child");
+        put(
                 zk,
                 "/dry/crowded",
                 "",
@@ -255,8 +251,8 @@ class CopyTest {
     @Test
     void anOldZooKeeperShowsItsLimitsAndItsSuperuserWritesUnderAnyAcl() throws Exception {
         Map<String, String> logins = Map.of("ZOOKEEPER_SOURCE_DIGEST", SUPERUSER, "ZOOKEEPER_TARGET_DIGEST", SUPERUSER);
-        create(zk, "/old", "", only("other:green"));
-        create(zk, "/old/sasl", "", Collections.singletonList(new ACL(Perms.ALL, new Id("sasl", "kafka"))));
+        put(zk, "/old", "", only("other:green"));
+        put(zk, "/old/sasl", "", Collections.singletonList(new ACL(Perms.ALL, new Id("sasl", "kafka"))));
         zk.create("/old/large", new byte[1_100_000], OPEN, CreateMode.PERSISTENT);
         String output = copy(logins, current, oldest, "/old").is(3).output();
         assertEquals(List.of("/old/sasl"), named(output, "schemes are sasl"));
@@ -270,7 +266,7 @@ class CopyTest {
 
     @Test
     void onlyAnEarlierCopyIsChangedWithoutOverwrite() throws Exception {
-        create(zk, "/guard", "/guard/a", "/guard-other");
+        put(zk, "/guard", "/guard/a", "/guard-other");
         copy(inCell, current, "/guard").is(3, "The source has no persistent znode /guard");
         copy(current, current, "/guard").is(3, "the same ensemble");
         copy(current, inCell, "/guard").is(0);
@@ -299,9 +295,9 @@ class CopyTest {
                 "/order/narrower", List.of(only(OWNER, first), only(OWNER)),
                 "/order/wider", List.of(only(OWNER), only(OWNER, second)),
                 "/order/other", List.of(only(OWNER, first), only(OWNER, second)));
-        create(zk, "/order");
+        put(zk, "/order");
         for (String path : acls.keySet()) {
-            create(zk, path, "old", Objects.requireNonNull(acls.get(path)).get(0));
+            put(zk, path, "old", Objects.requireNonNull(acls.get(path)).get(0));
         }
         copy(current, inCell, "/order").is(0);
         for (String path : acls.keySet()) {
@@ -335,7 +331,7 @@ class CopyTest {
 
     @Test
     void aSourceMayChangeDuringAnyRunButTheFinalOne() throws Exception {
-        create(zk, "/live", "/live/gone", "/live/gone/child", "/live/hot", "/live/closed");
+        put(zk, "/live", "/live/gone", "/live/gone/child", "/live/hot", "/live/closed");
         AtomicInteger runs = new AtomicInteger();
         // The marker is written between the plan and its first write.
         try (Relay target = new Relay(oneReplica, (type, request) -> {
@@ -360,7 +356,7 @@ class CopyTest {
 
     @Test
     void theFinalRunFindsAWriteToTheTarget() throws Exception {
-        create(zk, "/foreign", "/foreign/a");
+        put(zk, "/foreign", "/foreign/a");
         AtomicInteger markers = new AtomicInteger();
         try (Relay target = new Relay(oneReplica, (type, request) -> {
             if (type == ZooDefs.OpCode.setData
@@ -376,8 +372,8 @@ class CopyTest {
 
     @Test
     void lostConnectionsAndANewLeaderLeaveTheCountsExact() throws Exception {
-        create(zk, "/cut", "/cut/counter", "/cut/queue");
-        createMany(zk, "/cut/n", 300, only(OWNER));
+        put(zk, "/cut", "/cut/counter", "/cut/queue");
+        putMany(zk, "/cut/n", 300, only(OWNER));
         write(zk, "/cut/counter", "many", 3_000);
         for (int i = 0; i < 10; i++) {
             zk.multi(Collections.nCopies(
@@ -393,7 +389,7 @@ class CopyTest {
         AtomicInteger versions = new AtomicInteger();
         AtomicInteger children = new AtomicInteger();
         try (Relay source = new Relay(
-                        current, (type, request) -> type != ZooDefs.OpCode.getData || reads.incrementAndGet() != 100);
+                        current, (type, request) -> type != ZooDefs.OpCode.getACL || reads.incrementAndGet() != 100);
                 Relay target = new Relay(oneReplica, (type, request) -> {
                     if (type == MULTI && request.contains("/cut/queue/")) {
                         return children.incrementAndGet() != 5;
@@ -410,16 +406,16 @@ class CopyTest {
 
     @Test
     void aListAboveTheClientsUsualLimitIsCopied() throws Exception {
-        create(zk, "/list");
-        createMany(zk, "/list/" + "n".repeat(3_000), 400, OPEN);
+        put(zk, "/list");
+        putMany(zk, "/list/" + "n".repeat(3_000), 400, OPEN);
         copy("--final", current, inCell, "/list").is(0, "equal, with 401 znodes");
     }
 
     @Test
     void eachSideHasItsOwnLoginsAndTls() throws Exception {
-        create(zk, "/secured", "", OPEN);
-        create(zk, "/secured/sasl", "a", Collections.singletonList(new ACL(Perms.ALL, new Id("sasl", "kafka"))));
-        create(zk, "/secured/x509", "b", Collections.singletonList(new ACL(Perms.ALL, new Id("x509", "CN=kafka"))));
+        put(zk, "/secured", "", OPEN);
+        put(zk, "/secured/sasl", "a", Collections.singletonList(new ACL(Perms.ALL, new Id("sasl", "kafka"))));
+        put(zk, "/secured/x509", "b", Collections.singletonList(new ACL(Perms.ALL, new Id("x509", "CN=kafka"))));
         String keys = files.resolve("kafka-both.pem").toString();
         String authority = files.resolve("authority.pem").toString();
         String ofKafka = file(

@@ -4,10 +4,10 @@ import static io.lockservice.zookeeper.copy.Clients.AS_OWNER;
 import static io.lockservice.zookeeper.copy.Clients.OWNER;
 import static io.lockservice.zookeeper.copy.Clients.connect;
 import static io.lockservice.zookeeper.copy.Clients.copy;
-import static io.lockservice.zookeeper.copy.Clients.create;
-import static io.lockservice.zookeeper.copy.Clients.createMany;
 import static io.lockservice.zookeeper.copy.Clients.describe;
 import static io.lockservice.zookeeper.copy.Clients.only;
+import static io.lockservice.zookeeper.copy.Clients.put;
+import static io.lockservice.zookeeper.copy.Clients.putMany;
 import static io.lockservice.zookeeper.copy.Clients.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -47,10 +47,10 @@ class KilledCopyTest {
             ZooKeeper owner = connect(inCell, OWNER);
             ZooKeeper stranger = connect(inCell);
             try {
-                create(old, "/app");
-                createMany(old, "/app/n", 200, only(OWNER));
-                create(old, "/app/deep", "secret", only(OWNER));
-                createMany(old, "/app/deep/n", 200, only(OWNER));
+                put(old, "/app");
+                putMany(old, "/app/n", 200, only(OWNER));
+                put(old, "/app/deep", "secret", only(OWNER));
+                putMany(old, "/app/deep/n", 200, only(OWNER));
                 write(old, "/app/deep", "secret", 5);
 
                 List<String> command = Programs.java(Main.class);
