@@ -31,7 +31,7 @@ final class ConfigCheck {
                 + config.replicas().stream().map(CellConfig.Member::id).toList() + ".";
         boolean namesFiles = config.tls() != null
                 || Authenticator.acceptsCredentials(config)
-                || config.zooKeeper().jaasFile() != null;
+                || config.zooKeeperLogins().jaasFile() != null;
         Integer id = asked.replicaId();
         if (id == null) {
             return valid + (namesFiles ? " To read the files that it names too, add --replica ID." : "");
@@ -41,7 +41,7 @@ final class ConfigCheck {
             ReplicaTls.open(config.tls(), id);
         }
         CellConfig.Member member = config.member(id).orElseThrow();
-        var unused = new LoginRules(config.zooKeeper(), member);
+        var unused = new LoginRules(config.zooKeeperLogins(), member);
         Exposure.limit(config, member, false);
         return valid + (namesFiles ? " Replica " + id + " can use the files that it names." : "");
     }

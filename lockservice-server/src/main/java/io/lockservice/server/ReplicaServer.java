@@ -166,7 +166,7 @@ public final class ReplicaServer {
             undo.later(directory::close);
             CellConfig.Member member = Exposure.limit(listed, configured, directory.wasOpenByDefault());
             CellConfig config = listed.with(directory.members()).with(member);
-            LoginRules logins = new LoginRules(config.zooKeeper(), member);
+            LoginRules logins = new LoginRules(config.zooKeeperLogins(), member);
             Authenticator callers = Authenticator.of(config).alsoRefreshing(logins.files());
             new MajorityStateFetch(config, directory)
                     .takeOverIfNeeded(new TemporaryReplica(config, member, directory.incarnation()));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param security who may use the cell
  * @param logsJson whether the server program logs in JSON instead of text
  * @param checkNetworks where the health checks of instances may go
- * @param zooKeeper who the clients of the ZooKeeper ports are
+ * @param zooKeeperLogins who the clients of the ZooKeeper ports are
  */
 public record CellConfig(
         String cell,
@@ -40,7 +40,7 @@ public record CellConfig(
         Security security,
         boolean logsJson,
         Networks checkNetworks,
-        ZooKeeperLogins zooKeeper) {
+        ZooKeeperLogins zooKeeperLogins) {
     /** The name of the cell that runs without a configuration file. */
     public static final String EMBEDDED_CELL = "local";
 
@@ -315,7 +315,7 @@ public record CellConfig(
                 rules,
                 logsJson,
                 networks,
-                zooKeeper);
+                zooKeeperLogins);
     }
 
     /** Whether the HTTP port uses TLS. */

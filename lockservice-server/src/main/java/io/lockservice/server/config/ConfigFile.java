@@ -314,7 +314,7 @@ public final class ConfigFile {
     }
 
     private void checkPlainClients(CellConfig config) {
-        String principal = config.zooKeeper().plainPrincipal();
+        String principal = config.zooKeeperLogins().plainPrincipal();
         if (principal != null && config.security().operators().contains(principal)) {
             throw root.error(
                     "zookeeper.plainPrincipal",

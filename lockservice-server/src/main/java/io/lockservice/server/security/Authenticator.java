@@ -77,7 +77,7 @@ public final class Authenticator {
                 : new ConfiguredFile(rules.tokens(), "security.tokens").watch(Tokens::parse, changed -> {});
         return new Authenticator(
                 rules,
-                config.zooKeeper(),
+                config.zooKeeperLogins(),
                 config.isHttps(),
                 tokens,
                 rules.jwt() == null ? null : new Jwts(rules.jwt()),

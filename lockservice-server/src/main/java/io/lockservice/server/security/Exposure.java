@@ -37,7 +37,7 @@ public final class Exposure {
     }
 
     private static void reportPlainClients(CellConfig config, Member replica) {
-        ZooKeeperLogins rules = config.zooKeeper();
+        ZooKeeperLogins rules = config.zooKeeperLogins();
         List<String> ports = new ArrayList<>();
         if (replica.zookeeperPlain() != 0) {
             ports.add(replica.zookeeperPlain() + " (zookeeperPlain, without TLS)");

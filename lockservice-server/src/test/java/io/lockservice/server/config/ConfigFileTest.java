@@ -107,10 +107,10 @@ class ConfigFileTest {
         assertEquals(
                 new ZooKeeperLogins(
                         "legacy", false, directory.resolve("server-{id}.jaas"), true, superusers, false, true),
-                config.zooKeeper());
+                config.zooKeeperLogins());
         assertEquals(
                 new ConfiguredFile(directory.resolve("server-7.jaas"), "zookeeper.jaasFile"),
-                config.zooKeeper().jaasFileOf(7));
+                config.zooKeeperLogins().jaasFileOf(7));
     }
 
     @ParameterizedTest

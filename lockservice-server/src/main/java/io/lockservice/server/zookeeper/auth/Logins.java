@@ -4,7 +4,6 @@ import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
-import io.lockservice.server.zookeeper.auth.ZnodeAcl.Id;
 import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
@@ -32,7 +31,7 @@ public final class Logins {
     private final String address;
 
     /** What the scheme {@code auth} stands for. */
-    private final List<Id> ids = new ArrayList<>(0);
+    private final List<ZnodeAcl.Id> ids = new ArrayList<>(0);
 
     private int idBytes;
     private @Nullable String superuser;
@@ -49,7 +48,7 @@ public final class Logins {
         IpRange own = IpRange.of(host.replaceFirst("%.*", ""));
         this.address = own == null ? "" : own.first();
         if (!certificates.isEmpty()) {
-            keep(new Id(
+            keep(new ZnodeAcl.Id(
                     ZnodeAcl.X509, certificates.get(0).getSubjectX500Principal().getName()));
         }
     }
@@ -58,7 +57,7 @@ public final class Logins {
     public void add(String scheme, byte @Nullable [] secret) throws LoginException {
         if (scheme.equals(ZnodeAcl.DIGEST) && secret != null) {
             String user = new String(secret, StandardCharsets.UTF_8).split(":", 2)[0];
-            add(new Id(scheme, user + ":" + Base64.getEncoder().encodeToString(sha1(secret))));
+            add(new ZnodeAcl.Id(scheme, user + ":" + Base64.getEncoder().encodeToString(sha1(secret))));
         } else if (!scheme.equals(ZnodeAcl.IP) && !(scheme.equals(ZnodeAcl.X509) && has(scheme))) {
             throw new LoginException("addauth with the scheme '" + scheme
                     + "' has failed; a cell takes digest with USER:PASSWORD, ip, and x509"
@@ -68,10 +67,10 @@ public final class Logins {
 
     /** Adds the name that a {@link SaslExchange} has proved. */
     public void addSasl(String name) throws LoginException {
-        add(new Id(ZnodeAcl.SASL, name));
+        add(new ZnodeAcl.Id(ZnodeAcl.SASL, name));
     }
 
-    private void add(Id id) throws LoginException {
+    private void add(ZnodeAcl.Id id) throws LoginException {
         if (ids.contains(id)) {
             return;
         } else if (idBytes + id.word().length() > MOST_BYTES) {
@@ -81,7 +80,7 @@ public final class Logins {
         keep(id);
     }
 
-    private void keep(Id id) {
+    private void keep(ZnodeAcl.Id id) {
         ids.add(id);
         idBytes += id.word().length();
         if (superuser == null && superusers.contains(id.scheme() + ":" + id.name())) {
@@ -98,7 +97,7 @@ public final class Logins {
         }
     }
 
-    private static String userOf(Id id) {
+    private static String userOf(ZnodeAcl.Id id) {
         return id.scheme().equals(ZnodeAcl.DIGEST)
                 ? id.name().substring(0, id.name().indexOf(':'))
                 : id.name();
