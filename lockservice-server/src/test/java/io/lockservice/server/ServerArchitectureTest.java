@@ -30,7 +30,8 @@ final class ServerArchitectureTest {
     private static final String MICROMETER = "io.micrometer..";
     private static final String HDR_HISTOGRAM = "org.HdrHistogram..";
     private static final String NIMBUS = "com.nimbusds..";
-    private static final Set<String> LIBRARIES = Set.of(MAP_DB, MICROMETER, HDR_HISTOGRAM, NIMBUS);
+    private static final Set<String> LIBRARIES =
+            Set.of("com.sun.management..", MAP_DB, MICROMETER, HDR_HISTOGRAM, NIMBUS);
 
     @ArchTest
     static final ArchRule DRIVER =
@@ -116,7 +117,8 @@ final class ServerArchitectureTest {
             "wire..",
             "replica..",
             "text..",
-            "server.driver..");
+            "server.driver..",
+            "com.sun.management..");
 
     @ArchTest
     static final ArchRule REGISTRY =
