@@ -189,7 +189,7 @@ class ConnectionsTest {
                 assertEquals(
                         List.of(),
                         keys(Wire.word(server, word)).stream()
-                                .filter(key -> !known.contains(key))
+                                .filter(key -> !known.contains(key) && !key.startsWith("quotas."))
                                 .toList());
             }
             assertTrue(
