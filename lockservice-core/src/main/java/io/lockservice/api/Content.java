@@ -22,6 +22,11 @@ public final class Content {
         return name.isIn(Name.ZNODES) ? Math.max(ZNODE_BYTES, configured) : configured;
     }
 
+    /** Same as {@link #limitFor}, for a write over HTTP. A znode gets no more than {@code http.maxBodyBytes} there. */
+    public static int limitInBody(Name name, int configured, int maxBodyBytes) {
+        return Math.max(configured, Math.min(maxBodyBytes, limitFor(name, configured)));
+    }
+
     /** The bytes; callers must not change them. */
     public byte[] bytes() {
         return bytes;

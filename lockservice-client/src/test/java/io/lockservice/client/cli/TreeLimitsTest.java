@@ -82,6 +82,21 @@ class TreeLimitsTest {
     }
 
     @Test
+    void aZnodeMayBeLargerThanOtherFiles() throws IOException {
+        start("");
+        String znodes = " /ls/local/zookeeper/app";
+        LocalFiles.write(in, "large", new byte[1 << 20]);
+
+        as("a-web", "import " + in + " " + APP).failedAfterWaiting(1, "may have 262144");
+        as("a-web", "import " + in + znodes).succeeded();
+        as("a-web", "export" + znodes + " " + out).succeeded();
+        assertEquals(LocalFiles.of(in), LocalFiles.of(out));
+
+        LocalFiles.write(in, "large", new byte[(1 << 20) + 1]);
+        as("a-web", "import " + in + znodes).failedAfterWaiting(1, "may have 1048576");
+    }
+
+    @Test
     void anImportWaitsForItsRateAndSaysHowFarAQuotaLetItCome() throws IOException {
         start("quotas: {principalRequests: 50, directoryNodes: 150}\n");
         files(200);

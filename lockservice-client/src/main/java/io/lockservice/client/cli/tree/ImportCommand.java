@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.tree;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.NodeKind;
@@ -103,7 +104,7 @@ public final class ImportCommand extends CopyCommand {
         }
         plan.requirePossible();
         plan.notes().forEach(progress::note);
-        List<Batch> batches = Batch.of(parts, Objects.requireNonNullElse(limits.maxBodyBytes(), USUAL_BODY_BYTES));
+        List<Batch> batches = Batch.of(parts, bodyBytes(limits));
         announce(batches.size(), progress);
         if (!isDryRun() && !batches.isEmpty()) {
             revision = send(batches, cell, directory, progress);
@@ -177,10 +178,15 @@ public final class ImportCommand extends CopyCommand {
         return parts;
     }
 
+    private static int bodyBytes(CellApi.Cell limits) {
+        return Objects.requireNonNullElse(limits.maxBodyBytes(), USUAL_BODY_BYTES);
+    }
+
     /** Finds before the first write what the cell would refuse, or the user does not want. */
     private void check(Batch.Part part, CellApi.Cell limits, Tree source, SyncPlan plan) {
         TreeChange change = part.change();
-        long mostBytes = Objects.requireNonNullElse(limits.maxContentBytes(), USUAL_CONTENT_BYTES);
+        int configured = Objects.requireNonNullElse(limits.maxContentBytes(), USUAL_CONTENT_BYTES);
+        int mostBytes = Content.limitInBody(new Name(part.name()), configured, bodyBytes(limits));
         if (change.writesFile() && change.entry().length() > mostBytes) {
             plan.forbid(source.name(change.from()) + " has " + change.entry().length()
                     + " bytes, and a file in this cell may have " + mostBytes);

@@ -284,9 +284,7 @@ public final class Exchange {
     /** Reads the content of the file {@code name}, of any media type. */
     public void withContent(Name name, Consumer<byte[]> next) {
         RequestHeaders.refuseEncoded(transport.headers());
-        int configured = server.maxContentBytes();
-        // A znode gets more than other files only as far as a body may have it.
-        withContent(Math.max(configured, Math.min(server.maxBodyBytes(), Content.limitFor(name, configured))), next);
+        withContent(Content.limitInBody(name, server.maxContentBytes(), server.maxBodyBytes()), next);
     }
 
     private void withContent(int limitBytes, Consumer<byte[]> next) {

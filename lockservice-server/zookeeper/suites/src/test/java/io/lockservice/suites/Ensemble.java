@@ -18,9 +18,6 @@ import java.util.Map;
 final class Ensemble implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** ZooKeeper's limit. */
-    private static final int CONTENT_BYTES = 1 << 20;
-
     private final Vertx vertx;
     private final NetClient client;
     private final LockServiceCell cell;
@@ -36,7 +33,6 @@ final class Ensemble implements AutoCloseable {
                         jaasFile.isEmpty() ? null : Path.of(jaasFile),
                         superuser.isEmpty() ? new String[0] : new String[] {superuser})
                 .setting("files.emptyKeepMs", emptyKeepMs)
-                .setting("files.maxContentBytes", CONTENT_BYTES)
                 .setting("calls.maxParts", 20_000)
                 .start();
         client = vertx.createNetClient();
