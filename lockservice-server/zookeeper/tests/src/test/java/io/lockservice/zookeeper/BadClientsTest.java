@@ -25,6 +25,7 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.RequestHeader;
+import org.apache.zookeeper.proto.SetACLRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,11 @@ class BadClientsTest {
         try (CellProcesses server = start(64, "")) {
             for (int i = 0; i < 3_000; i++) {
                 RandomRequests.Drawn drawn = requests.next();
+                if (drawn.request() instanceof SetACLRequest acl
+                        && acl.getPath().equals("/")) {
+                    // The check at the end needs the permission to create a znode there.
+                    continue;
+                }
                 boolean isFirst = i % 10 == 0;
                 byte[] frame = isFirst
                         ? Wire.frame(new ConnectRequest(0, 0, 1_000, 0, new byte[16], false))
