@@ -10,6 +10,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
@@ -95,6 +96,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final EventCallbacks watches = new EventCallbacks();
     private final RevisionWaits revisionWaits = new RevisionWaits();
     private Runnable afterStep = () -> {};
+    private final NewestEvents newestEvents = new NewestEvents();
     private Consumer<List<String>> sessionsEnded = sessions -> {};
     private List<Input> inbox = new ArrayList<>();
 
@@ -415,6 +417,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
+    public @Nullable List<Event> newestEvents(EventPosition after) {
+        return newestEvents.after(after);
+    }
+
+    @Override
     public void onSessionsEnded(Consumer<List<String>> action) {
         sessionsEnded = action;
     }
@@ -595,6 +602,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         // Updates the status before the answers are sent, so that no caller sees a status that is older than its
         // answer.
         status = replica.status();
+        newestEvents.stepped(effects, status.revision());
         afterStep.run();
         return effects;
     }

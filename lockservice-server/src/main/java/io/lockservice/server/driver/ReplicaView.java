@@ -6,6 +6,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.api.event.EventPosition;
 import io.lockservice.replica.ReplicaStatus;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * What a port may learn of its replica without a call of a client.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #inspect}, {@link #mayRead},
- * {@link #entryPoints}, {@link #contentOf}, {@link #originOf}, {@link #sizeOf}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * {@link #entryPoints}, {@link #contentOf}, {@link #originOf}, {@link #sizeOf}, {@link #newestEvents}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaView {
     /** Reads the state of this replica with all rights. Null if the read has to wait for a large change. */
@@ -63,6 +64,11 @@ public interface ReplicaView {
     /** Where a session was opened; null if this replica does not have it, or not yet. */
     default @Nullable SessionOrigin originOf(String session) {
         return SessionOrigin.UNKNOWN;
+    }
+
+    /** All events after a position, also those that the log has dropped. Null unless they are all from the replica's last step. */
+    default @Nullable List<Event> newestEvents(EventPosition after) {
+        return null;
     }
 
     /** Sets the one action that gets the sessions whose end this replica has applied. A fetched checkpoint ends sessions without it. */

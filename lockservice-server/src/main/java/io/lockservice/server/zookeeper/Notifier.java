@@ -14,6 +14,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -133,17 +134,29 @@ final class Notifier {
             } else if (event != null) {
                 revision = event.revision() - 1;
                 dispatch(event);
-            } else if (replica.inspect(new Request.ReadEvents(znodes.root(), true, readTo, PAGE))
-                    instanceof Reply.EventPage page) {
-                events.addAll(page.events());
-                readTo = page.complete() ? now : page.end();
-                notifications += page.complete() ? 0 : PAGE;
-            } else {
+            } else if (!readEvents(now)) {
                 skipAll();
                 onGap.run();
                 return;
             }
         }
+    }
+
+    /** Returns false if the replica no longer has the next events. */
+    private boolean readEvents(EventPosition now) {
+        List<Event> newest = replica.newestEvents(readTo);
+        if (newest != null) {
+            events.addAll(newest);
+            readTo = now;
+        } else if (replica.inspect(new Request.ReadEvents(znodes.root(), true, readTo, PAGE))
+                instanceof Reply.EventPage page) {
+            events.addAll(page.events());
+            readTo = page.complete() ? now : page.end();
+            notifications += page.complete() ? 0 : PAGE;
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private void skipAll() {

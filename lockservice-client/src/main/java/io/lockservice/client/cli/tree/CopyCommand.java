@@ -71,7 +71,7 @@ abstract class CopyCommand extends CellCommand {
         if (stat.kind() != NodeKind.DIRECTORY) {
             String what = stat.childCount() == 0
                     ? " is not a directory; `lockctl put` and `lockctl cat` copy one file"
-                    : " is a file with children, which a local file cannot be; docs/using/zookeeper.md says how to copy znodes";
+                    : " is a file with children, which a local file cannot be; docs/using/zookeeper-move.md says how to copy znodes";
             throw CommandFailure.refused(ProblemCode.NOT_A_DIRECTORY.label(), stat.name() + what);
         }
     }

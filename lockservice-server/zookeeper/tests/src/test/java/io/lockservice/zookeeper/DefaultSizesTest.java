@@ -204,6 +204,30 @@ class DefaultSizesTest {
         }
     }
 
+    /** Each event has the ACL of its znode, so those of this one command exceed what the cell keeps. */
+    @Test
+    void aSessionWithLongAclsEndsAndOtherClientsHearOfEachZnode() throws IOException {
+        List<ACL> acl = new ArrayList<>(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        acl.add(new ACL(ZooDefs.Perms.READ, new Id("sasl", "n".repeat(30_000))));
+        List<String> paths =
+                IntStream.range(100, 250).mapToObj(i -> "/held/" + i).toList();
+        try (Wire owner = open();
+                Wire watcher = open()) {
+            owner.create("/held", "", CreateMode.PERSISTENT);
+            for (String path : paths) {
+                multi(owner, OpCode.multi, List.of(Op.create(path, null, acl, CreateMode.EPHEMERAL)));
+            }
+            watcher.call(OpCode.addWatch, new AddWatchRequest("/held", ZooDefs.AddWatchModes.persistentRecursive));
+
+            assertEquals(Code.OK, owner.call(OpCode.closeSession, null).code());
+
+            assertEquals(0, watcher.stat("/held", false).getNumChildren());
+            assertEquals(
+                    paths.stream().map(path -> "NodeDeleted " + path).toList(),
+                    watcher.takeNotifications().stream().sorted().toList());
+        }
+    }
+
     /** The list is more than twice the replica's memory for replies. */
     @Test
     void aListOfMoreThanEightMebibytesArrivesWholeAndInOrder() throws IOException {
