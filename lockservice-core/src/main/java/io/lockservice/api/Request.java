@@ -4,8 +4,11 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -554,11 +557,13 @@ public sealed interface Request {
             String attribute,
             List<String> oneOf)
             implements Read, OfNode {
-        private static final String RANGE = " range:";
+        private static final String RANGE = "range:";
+        private static final Comparator<String> BY_LENGTH =
+                Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
         /** The word that stands for all words from {@code first} to {@code last}, which have one length. */
         public static String range(String first, String last) {
-            return RANGE.strip() + first + ":" + last;
+            return RANGE + first + ":" + last;
         }
 
         /** Whether the condition about the attribute holds. Spaces divide its words. */
@@ -571,26 +576,27 @@ public sealed interface Request {
             if (value == null) {
                 return true;
             }
-            String words = " " + value + " ";
-            return oneOf.stream().anyMatch(word -> words.contains(" " + word + " ")) || (hasRanges && isInRange(words));
-        }
-
-        private boolean isInRange(String words) {
-            for (int at = words.indexOf(RANGE); at >= 0; at = words.indexOf(RANGE, at + 1)) {
-                String bounds = words.substring(at + RANGE.length(), words.indexOf(' ', at + 1));
-                int length = bounds.length() / 2;
-                if (bounds.length() % 2 == 1 && bounds.charAt(length) == ':') {
-                    String first = bounds.substring(0, length);
-                    String last = bounds.substring(length + 1);
-                    if (oneOf.stream()
-                            .anyMatch(word -> word.length() == length
-                                    && first.compareTo(word) <= 0
-                                    && word.compareTo(last) <= 0)) {
-                        return true;
-                    }
+            // The value and the list can each have hundreds of words, so nothing compares all pairs.
+            NavigableSet<String> asked = new TreeSet<>(BY_LENGTH);
+            asked.addAll(oneOf);
+            for (String word : value.split(" ", -1)) {
+                if (asked.contains(word) || (hasRanges && word.startsWith(RANGE) && isInRange(asked, word))) {
+                    return true;
                 }
             }
-            return false;
+            // A text with spaces matches words that follow each other.
+            return oneOf.stream()
+                    .anyMatch(text -> text.contains(" ") && (" " + value + " ").contains(" " + text + " "));
+        }
+
+        private static boolean isInRange(NavigableSet<String> asked, String range) {
+            String bounds = range.substring(RANGE.length());
+            int length = bounds.length() / 2;
+            if (bounds.length() % 2 == 0 || bounds.charAt(length) != ':') {
+                return false;
+            }
+            String next = asked.ceiling(bounds.substring(0, length));
+            return next != null && BY_LENGTH.compare(next, bounds.substring(length + 1)) <= 0;
         }
 
         /** Whether all conditions hold. */

@@ -147,6 +147,14 @@ class EditsTest {
         assertEquals(List.of("b10", "b1z", "b2f", "ann"), admitted(asked));
     }
 
+    @Test
+    void aTextWithSpacesMatchesWordsThatFollowEachOther() {
+        written(new CreateFile(name("f"), content(""), Map.of("who", "ann bob  eve"), Lifetime.PERMANENT, false));
+        assertEquals(
+                List.of("ann bob", "", "bob  eve"),
+                admitted(List.of("ann bob", "", "bob  eve", "bob eve", "nn bob", "ann ")));
+    }
+
     private List<String> admitted(List<String> words) {
         return words.stream()
                 .filter(word -> cell.query(new Request.Expect(name("f"), null, null, "who", List.of(word)))
