@@ -1,6 +1,7 @@
 package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.Answer;
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -8,6 +9,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
+import io.lockservice.api.SessionOwner;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.driver.SessionOrigin;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
@@ -43,8 +45,8 @@ final class Handshake {
     private final boolean isNew;
     private final boolean knowsReadOnly;
     private final SessionCredentials credentials;
-    private final String session;
     private final Consumer<@Nullable Opened> next;
+    private String session;
 
     /**
      * A session that this connection may use.
@@ -151,10 +153,14 @@ final class Handshake {
         waits.call(request, in, TIMEOUT_MS, answer -> {
             if (!(answer.reply() instanceof Reply.Failed failed)) {
                 succeeded.accept(answer);
-            } else if (failed.problem().code() == ProblemCode.SESSION_EXPIRED) {
-                next.accept(null);
-            } else {
+            } else if (failed.problem().code() != ProblemCode.SESSION_EXPIRED) {
                 throw new Disconnect(failed.problem());
+            } else if (!isNew && SessionOwner.isOwned(session)) {
+                // The client may have opened its session before it had a principal.
+                session = credentials.session(ClientCall.ANONYMOUS);
+                takeOver();
+            } else {
+                next.accept(null);
             }
         });
     }

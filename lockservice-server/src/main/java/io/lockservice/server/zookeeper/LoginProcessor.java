@@ -93,7 +93,8 @@ final class LoginProcessor {
     private FrameWriter addAuth(PendingRequest call) {
         FrameReader in = call.body();
         in.int32();
-        String scheme = in.text();
+        // A client may have put USER:PASSWORD here by mistake, and the logs name the scheme.
+        String scheme = in.text().replaceFirst("(?s):.*", ":...");
         try {
             logins.add(scheme, in.bytes());
         } catch (LoginException refused) {

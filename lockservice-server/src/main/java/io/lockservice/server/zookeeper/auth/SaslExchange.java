@@ -3,6 +3,7 @@ package io.lockservice.server.zookeeper.auth;
 import io.lockservice.server.config.ZooKeeperLogins;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
+import java.util.stream.IntStream;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -24,6 +25,14 @@ public final class SaslExchange {
     /** The first byte of the first token of GSSAPI. That of DIGEST-MD5 is empty, or text. */
     private static final byte GSSAPI_TAG = 0x60;
 
+    /**
+     * In ASN.1 this byte opens a value without a length, and the JDK's time grows with the square of their number: minutes for one token. Kerberos
+     * has no such values, and the largest encrypted ticket has the byte about 256 times by chance.
+     */
+    private static final byte NO_LENGTH = (byte) 0x80;
+
+    private static final int MOST_WITHOUT_LENGTH = 1_024;
+
     private final JaasFile jaas;
     private final ZooKeeperLogins rules;
     private @Nullable SaslServer server;
@@ -38,7 +47,12 @@ public final class SaslExchange {
 
     /** Takes a token of the client, and returns the next one for it, if there is any. Blocks. */
     public byte @Nullable [] next(byte[] token) throws LoginException {
-        if (server == null) {
+        if (IntStream.range(0, token.length)
+                        .filter(at -> token[at] == NO_LENGTH)
+                        .count()
+                > MOST_WITHOUT_LENGTH) {
+            throw new LoginException("its token is malformed, or far larger than any ticket; check the client");
+        } else if (server == null) {
             boolean isKerberos = token.length > 0 && token[0] == GSSAPI_TAG;
             kerberos = isKerberos ? jaas.kerberos() : null;
             if (isKerberos && kerberos == null) {

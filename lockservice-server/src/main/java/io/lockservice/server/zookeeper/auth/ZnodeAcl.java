@@ -33,10 +33,13 @@ public record ZnodeAcl(List<Entry> entries) {
     /** Leaves room for the keys of the attributes, and for the mark of null data. */
     private static final int MOST_CHARS = Ledger.MAX_ZNODE_ATTRIBUTE_CHARS - 64;
 
+    /** The JDK's time for a subject grows with the square of its length, and the event loop parses it. */
+    private static final int MOST_SUBJECT_CHARS = 2_048;
+
     private static final int ALL = 31;
     private static final Id ANYONE = new Id("world", "anyone");
     private static final ZnodeAcl OPEN = new ZnodeAcl(List.of(new Entry(ALL, ANYONE)));
-    private static final Pattern ENTRY = Pattern.compile("-?[0-9]{1,9}=[a-z0-9]+:.*", Pattern.DOTALL);
+    private static final Pattern ENTRY = Pattern.compile("-?[0-9]{1,10}=[a-z0-9]+:.*", Pattern.DOTALL);
 
     /** A name of a SASL login: any text without a realm, or a Kerberos principal. */
     private static final Pattern SASL_NAME = Pattern.compile("[^@]*|[^/@]*(/[^/@]*)?@[^/@]*");
@@ -71,9 +74,12 @@ public record ZnodeAcl(List<Entry> entries) {
                     : Request.Expect.range(wordOf(network.first()), wordOf(network.last()));
         }
 
-        /** The word of a client with this address, as {@link IpRange} writes it. It is short, because each write has it. */
+        /**
+         * The word of a client with this address, as {@link IpRange} writes it. It is short, because each write has it. Its capital letter keeps the
+         * words of logins out of every range.
+         */
         String wordOf(String address) {
-            return letter + address;
+            return Character.toUpperCase(letter) + address;
         }
 
         /** The word that gives this permission to everybody. */
@@ -105,7 +111,7 @@ public record ZnodeAcl(List<Entry> entries) {
                 .filter(ENTRY.asMatchPredicate())
                 .map(word -> word.split("[=:]", 3))
                 .map(parts -> new Entry(
-                        Integer.parseInt(parts[0]),
+                        (int) Long.parseLong(parts[0]),
                         new Id(parts[1], parts[2].replace("%20", " ").replace("%25", "%"))))
                 .toList());
     }
@@ -154,7 +160,7 @@ public record ZnodeAcl(List<Entry> entries) {
         return switch (id.scheme()) {
             case DIGEST -> colon >= 0 && colon == name.lastIndexOf(':') && !name.endsWith(":");
             case SASL -> SASL_NAME.matcher(name).matches();
-            case X509 -> isSubject(name);
+            case X509 -> name.length() <= MOST_SUBJECT_CHARS && isSubject(name);
             case IP -> IpRange.of(name) != null;
             default -> id.equals(ANYONE);
         };

@@ -1,6 +1,7 @@
 package io.lockservice.server.zookeeper.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.api.Ledger;
@@ -12,6 +13,7 @@ import io.lockservice.server.zookeeper.wire.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.security.auth.login.LoginException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +45,25 @@ class AddressesTest {
             Request.Expect check =
                     new Request.Expect(Name.root("a"), null, null, client.checkedAttribute(), client.words(each));
             assertEquals(isWithin && each == Permission.WRITE, check.admits(ledger), each.name());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"128.0.0.0/1", "::/0"})
+    void noNameOfALoginLiesInANetwork(String network) throws LoginException {
+        for (int length = 0; length < 40; length++) {
+            Logins client = new Logins(Set.of(), "10.0.0.1", List.of(), () -> true);
+            client.addSasl("n".repeat(length));
+            Ledger ledger = Ledger.created(1, false, Map.of(ZnodeAcl.ATTRIBUTE, client.attribute(writers(network))));
+            assertFalse(
+                    new Request.Expect(
+                                    Name.root("a"),
+                                    null,
+                                    null,
+                                    client.checkedAttribute(),
+                                    client.words(Permission.WRITE))
+                            .admits(ledger),
+                    "a name of length " + length);
         }
     }
 

@@ -9,6 +9,7 @@ import io.lockservice.process.Kdc;
 import io.lockservice.process.Programs;
 import io.lockservice.zookeeper.SecuredServers.Ports;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -122,6 +123,23 @@ class KerberosTest {
             }));
         }
         servers.awaitLog("its Kerberos login has failed");
+    }
+
+    @Test
+    void aTokenThatWouldKeepAWorkerBusyIsNotParsed() throws Exception {
+        int depth = 200_000;
+        ByteBuffer token =
+                ByteBuffer.allocate(6 + 4 * depth).putShort((short) 0x6084).putInt(4 * depth);
+        for (int i = 0; i < depth; i++) {
+            token.putShort((short) 0x3080);
+        }
+        // The log limits its lines to three for each principal, and only two other logins fail before this one.
+        try (Wire wire = Wire.open(servers.cell.plain(), 60_000)) {
+            assertEquals(
+                    Code.AUTHFAILED,
+                    wire.call(OpCode.sasl, new GetSASLRequest(token.array())).code());
+        }
+        servers.awaitLog("its token is malformed");
     }
 
     @Test

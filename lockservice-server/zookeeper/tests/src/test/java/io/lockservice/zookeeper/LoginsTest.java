@@ -44,9 +44,11 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.DeleteRequest;
 import org.apache.zookeeper.proto.GetSASLRequest;
 import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.proto.SetDataRequest;
@@ -151,6 +153,7 @@ class LoginsTest {
                 acl(Perms.ADMIN, "ip", "127.99.0.0/9"),
                 acl(Perms.ALL, "ip", "127.0.0.2/31"),
                 acl(Perms.ALL, "ip", "::/0"),
+                acl(Integer.MAX_VALUE, "sasl", "kafka"),
                 acl(Perms.ALL, "digest", "bob:AAAA"));
         List<String> seen = servers.same(server -> {
             List<String> lines = new ArrayList<>();
@@ -250,6 +253,17 @@ class LoginsTest {
         });
     }
 
+    @Test
+    void aSubjectThatWouldTakeLongToParseIsNotValid() throws IOException {
+        try (Wire wire = Wire.open(servers.cell.plain(), TIMEOUT_MS)) {
+            List<ACL> acl = acl(Perms.READ, "x509", "CN=\"" + ",".repeat(3_000) + "\"");
+            assertEquals(
+                    Code.INVALIDACL,
+                    wire.call(OpCode.create, new CreateRequest("/long", null, acl, 1))
+                            .code());
+        }
+    }
+
     /** Nothing waits between the requests, so the replica passes each write on before it has the ACL. ZooKeeper itself can miss the last one. */
     @Test
     void aNetworkIsCheckedAtTheMomentOfTheWrite() throws IOException {
@@ -296,6 +310,26 @@ class LoginsTest {
                         List.of("NodeCreated /heard/sasl", "NodeCreated /heard/far"),
                         List.of("NodeCreated /heard/sasl")),
                 heard);
+    }
+
+    @Test
+    void onlyWhoMayReadAZnodeHearsOfItsDeletion() throws Exception {
+        assertEquals(List.of("NodeDeleted /gone/open"), servers.same(server -> {
+            try (Wire wire = Wire.open(server.plain(), TIMEOUT_MS)) {
+                wire.create("/gone", "", CreateMode.PERSISTENT);
+                wire.create("/gone/open", "", CreateMode.PERSISTENT);
+                wire.call(OpCode.create, new CreateRequest("/gone/secret", null, acl(Perms.ALL, "sasl", "kafka"), 0));
+                wire.call(OpCode.addWatch, new AddWatchRequest("/gone", AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
+                for (String path : List.of("/gone/secret", "/gone/open")) {
+                    assertEquals(
+                            Code.OK,
+                            wire.call(OpCode.delete, new DeleteRequest(path, -1))
+                                    .code());
+                }
+                wire.stat("/gone", false);
+                return wire.takeNotifications();
+            }
+        }));
     }
 
     /** The code and the zxid of each reply to a login by DIGEST-MD5, and whether it has a token. */
@@ -463,6 +497,52 @@ class LoginsTest {
         } finally {
             LockServiceCell.await(cell.stop());
         }
+    }
+
+    @Test
+    void aSessionSurvivesTheRestartThatGivesItsClientAPrincipal(@TempDir Path own) throws Exception {
+        List<Integer> ports = FreePorts.take(3);
+        String address = "127.0.0.1:" + ports.get(2);
+        ConnectResponse session = null;
+        for (String section : List.of("", "zookeeper: {plainPrincipal: legacy}")) {
+            Path config = Files.writeString(
+                    own.resolve("cell.yaml"), """
+                    cell: open
+                    replicas: [{id: 1, host: 127.0.0.1, bus: %d, http: %d, zookeeper: %d}]
+                    journal: {segmentBytes: 16777216}
+                    %s
+                    """.formatted(ports.get(0), ports.get(1), ports.get(2), section));
+            EmbeddedCell cell = LockServiceCell.await(
+                    EmbeddedCell.start(ConfigFile.read(config), own.resolve("data"), failure -> {}));
+            try {
+                SecuredServers.await(() -> SecuredServers.serves(address));
+                try (Wire wire = session == null ? Wire.open(address, TIMEOUT_MS) : Wire.resume(address, session)) {
+                    assertEquals(TIMEOUT_MS, wire.session().getTimeOut());
+                    assertEquals(
+                            session == null ? Code.OK : Code.NODEEXISTS,
+                            wire.create("/n", "", CreateMode.EPHEMERAL).code());
+                    assertEquals(
+                            Code.OK,
+                            wire.call(OpCode.setData, new SetDataRequest("/n", null, -1))
+                                    .code());
+                    session = wire.session();
+                    assertEquals(session.getSessionId(), wire.stat("/n", false).getEphemeralOwner());
+                }
+            } finally {
+                LockServiceCell.await(cell.stop());
+            }
+        }
+    }
+
+    @Test
+    void aPasswordInThePlaceOfTheSchemeIsNotRecorded() throws Exception {
+        SecuredServers.await(() -> {
+            try (Wire wire = Wire.open(servers.cell.plain(), TIMEOUT_MS)) {
+                assertEquals("AUTHFAILED 0", addAuth(wire, "digest:ann:misplaced", ""));
+            }
+            return isAudited("audit.refusals.0.log", "legacy", "zookeeper-login", "digest:...");
+        });
+        assertFalse(servers.processes.log(1).contains("misplaced"));
     }
 
     @Test
