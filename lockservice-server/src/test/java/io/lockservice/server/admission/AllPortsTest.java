@@ -43,10 +43,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 @Timeout(120)
 final class AllPortsTest {
+    /** With a smaller limit on content, a ZooKeeper request that exceeds it would be too long to get a reply. */
     private static final String SETTINGS = """
             tls: {certificate: 'replica-{id}.pem', key: 'replica-{id}.key', authority: authority.pem, http: true}
             http: {maxConnections: 27}
+            files: {maxContentBytes: 1048576}
             quotas: {watches: 9, principalRequests: 50}""";
+
     private static final int LARGE_BYTES = 250_000;
     private static final int MEDIUM_BYTES = 20_000;
     private static final TestAuthority CA = new TestAuthority("authority");
@@ -281,7 +284,8 @@ final class AllPortsTest {
     @EnumSource
     void contentThatIsTooLargeIsRefusedAndLogged(Port port) throws Exception {
         assertEquals(
-                Outcome.INVALID, connect(port, greedy).write("/own", 300_000).outcome());
+                Outcome.INVALID,
+                connect(port, greedy).write("/own", (1 << 20) + 1).outcome());
         await("the log names the cause", () -> isLogged("content-too-large"));
     }
 
