@@ -17,16 +17,22 @@ import io.vertx.core.Vertx;
 final class PortFixture {
     private PortFixture() {}
 
-    static Caller caller(ScriptedReplica replica, String address) {
+    static Admission admission(ScriptedReplica replica) {
         return new Admission(
-                        replica,
-                        Authenticator.EVERYBODY,
-                        (who, from, what, outcome, trace) -> {},
-                        Settings.DEFAULT,
-                        quota -> {},
-                        System::nanoTime)
-                .connect(address, address)
-                .as(Identity.EVERYBODY);
+                replica,
+                Authenticator.EVERYBODY,
+                (who, from, what, outcome, trace) -> {},
+                Settings.DEFAULT,
+                quota -> {},
+                System::nanoTime);
+    }
+
+    static LoginRules logins() {
+        return new LoginRules(ZooKeeperLogins.DEFAULT, new CellConfig.Member(1, "localhost", 1, 2));
+    }
+
+    static Caller caller(ScriptedReplica replica, String address) {
+        return admission(replica).connect(address, address).as(Identity.EVERYBODY);
     }
 
     static PortContext port(Vertx vertx, ScriptedReplica replica) {
@@ -47,7 +53,7 @@ final class PortFixture {
                 1 << 20,
                 1,
                 stats,
-                new LoginRules(ZooKeeperLogins.DEFAULT, new CellConfig.Member(1, "localhost", 1, 2)),
+                logins(),
                 log,
                 Settings.DEFAULT);
     }

@@ -141,14 +141,17 @@ class PromisesTest {
 
     @Test
     void aSilentSessionExpiresAndIsToldSo() throws IOException, InterruptedException, KeeperException {
-        try (Wire silent = Wire.open(servers[CELL.leader() - 1], 3_000);
-                Listening other = new Listening(servers)) {
-            silent.create("/silent", "", CreateMode.EPHEMERAL);
-            other.client().sync("/");
-            assertNotNull(other.client().exists("/silent", true));
-            other.await("NodeDeleted /silent");
-            try (Wire again = Wire.resume(servers[1], silent.session())) {
-                assertEquals(0, again.session().getTimeOut());
+        try (Listening other = new Listening(servers)) {
+            // The watch comes first, because a slow machine could set it only after the session has expired.
+            other.client().addWatch("/silent", AddWatchMode.PERSISTENT);
+            try (Wire silent = Wire.open(servers[CELL.leader() - 1], 3_000)) {
+                assertEquals(
+                        Code.OK,
+                        silent.create("/silent", "", CreateMode.EPHEMERAL).code());
+                other.await("NodeDeleted /silent");
+                try (Wire again = Wire.resume(servers[1], silent.session())) {
+                    assertEquals(0, again.session().getTimeOut());
+                }
             }
         }
     }
