@@ -43,6 +43,7 @@ final class FourLetterWords {
     private final Collection<ClientConnection> connections;
     private final Supplier<String> listening;
     private final long startNanos = System.nanoTime();
+    private @Nullable OpenFiles openFiles;
 
     /** {@code connections} is a view of those that are open. {@code listening} gives the lines of {@code conf} with the ports. */
     FourLetterWords(
@@ -128,10 +129,12 @@ final class FourLetterWords {
         };
     }
 
-    /** As by HTTP, only operators see the sessions of other principals. */
+    /** As by HTTP, only operators see the sessions of other principals. If clients must log in, their principal alone proves nothing. */
     private String clients(Identity asker, boolean withSessions) {
+        boolean seesOwn = !port.logins().requiresSasl();
         return connections.stream()
-                .filter(each -> asker.isOperator() || each.principal().equals(asker.inCell()))
+                .filter(each ->
+                        asker.isOperator() || (seesOwn && each.principal().equals(asker.inCell())))
                 .limit(MOST_CLIENTS)
                 .map(each -> each.describe(withSessions) + "\n")
                 .collect(Collectors.joining("", "", "\n"));
@@ -191,7 +194,8 @@ final class FourLetterWords {
         values.put("approximate_data_size", znodes().contentBytes());
         values.put("uptime", (System.nanoTime() - startNanos) / 1_000_000);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            values.put("open_file_descriptor_count", unix.getOpenFileDescriptorCount());
+            openFiles = openFiles == null ? new OpenFiles(port.vertx(), unix::getOpenFileDescriptorCount) : openFiles;
+            values.put("open_file_descriptor_count", openFiles.count());
             values.put("max_file_descriptor_count", unix.getMaxFileDescriptorCount());
         }
         if (mode(now).equals("leader")) {

@@ -324,7 +324,7 @@ final class ReadProcessor {
             if (op == OpCode.ERROR) {
                 break;
             } else if (op != OpCode.GET_DATA && op != OpCode.GET_CHILDREN) {
-                throw new Disconnect(Reason.MALFORMED, " a multi that reads cannot have a part of type " + op);
+                throw new Disconnect(Reason.MALFORMED, "a multi that reads cannot have a part of type " + op);
             }
             parts.add(new Part(op, in.text(), in.bool()));
         }

@@ -83,7 +83,7 @@ final class WriteRequest {
         }
         for (int type = partOf(in); type != OpCode.ERROR; type = partOf(in)) {
             if (type == OpCode.SET_ACL) {
-                throw new Disconnect(Reason.MALFORMED, " a multi cannot set an ACL");
+                throw new Disconnect(Reason.MALFORMED, "a multi cannot set an ACL");
             }
             add(type, in);
         }
@@ -95,7 +95,7 @@ final class WriteRequest {
         boolean isDone = in.bool();
         in.int32();
         if (!isDone && type == OpCode.ERROR) {
-            throw new Disconnect(Reason.MALFORMED, " a part of a multi has no type");
+            throw new Disconnect(Reason.MALFORMED, "a part of a multi has no type");
         }
         return isDone ? OpCode.ERROR : type;
     }
@@ -151,7 +151,7 @@ final class WriteRequest {
                 return () -> operations.add(
                         expect(znodes.name(path, ErrorCode.BAD_ARGUMENTS), ZnodeAcl.Permission.READ, version, null));
             }
-            default -> throw new Disconnect(Reason.MALFORMED, " a multi cannot have a part of type " + type);
+            default -> throw new Disconnect(Reason.MALFORMED, "a multi cannot have a part of type " + type);
         }
     }
 

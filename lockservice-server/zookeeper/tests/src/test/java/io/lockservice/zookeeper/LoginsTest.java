@@ -470,7 +470,7 @@ class LoginsTest {
                 cell: strict
                 replicas: [{id: 1, host: 127.0.0.1, bus: %d, http: %d, zookeeper: %d}]
                 journal: {segmentBytes: 16777216}
-                zookeeper: {jaasFile: '%s', requireSasl: true}
+                zookeeper: {jaasFile: '%s', requireSasl: true, plainPrincipal: programs}
                 """.formatted(ports.get(0), ports.get(1), ports.get(2), jaasFile));
         EmbeddedCell cell =
                 LockServiceCell.await(EmbeddedCell.start(ConfigFile.read(config), own.resolve("data"), failure -> {}));
@@ -493,6 +493,7 @@ class LoginsTest {
                         logIn(guesses, "kafka", "wrong", null));
                 assertFalse(writes.replyOrEnd());
                 assertEquals(List.of("zookeeper"), kafka.client().getChildren("/", false));
+                assertEquals("\n", Wire.word(address, "cons"), "a word has no login");
             }
         } finally {
             LockServiceCell.await(cell.stop());
