@@ -14,6 +14,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServerOptions;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +39,9 @@ final class ZooKeeperPortTest {
     private Socket connect() throws IOException {
         Promise<Integer> listening = Promise.promise();
         loop.runOnContext(here -> {
-            NetServerOptions at = new NetServerOptions().setHost("127.0.0.1").setPort(0);
+            NetServerOptions at = new NetServerOptions()
+                    .setHost(InetAddress.getLoopbackAddress().getHostAddress())
+                    .setPort(0);
             ZooKeeperPort port = new ZooKeeperPort(
                     vertx,
                     new ZooKeeperPort.Options("paris", 1, "1", at, null, 0, PortFixture.logins(), Settings.DEFAULT),
@@ -46,7 +49,8 @@ final class ZooKeeperPortTest {
                     new ServerStats());
             port.start().map(started -> port.actualPort()).onComplete(listening);
         });
-        Socket socket = new Socket("127.0.0.1", listening.future().await());
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), listening.future().await());
         socket.setSoTimeout(60_000);
         return socket;
     }
