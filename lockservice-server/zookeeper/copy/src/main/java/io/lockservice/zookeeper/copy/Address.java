@@ -16,6 +16,9 @@ record Address(List<String> servers, String top) {
     /** ZooKeeper's own znodes, which belong to no tree. */
     static final String RESERVED = "/zookeeper";
 
+    /** A write to this raises a cell's zxids. ZooKeeper has no such znode. */
+    static final String ZXID = RESERVED + "/zxid";
+
     private static final Pattern SERVER = Pattern.compile("(\\[[^\\]]+]|[^\\s:@]+)(?::([0-9]{1,5}))?");
 
     static Address parse(String connectString, String path) {

@@ -34,8 +34,8 @@ final class ClientLog extends Handler {
     }
 
     /** The first reasons since {@link #clear}. */
-    static String reasons() {
-        return REASONS.isEmpty() ? "it does not answer" : String.join("; ", REASONS);
+    static String reasons(String ifNone) {
+        return REASONS.isEmpty() ? ifNone : String.join("; ", REASONS);
     }
 
     static String rootCause(Throwable thrown) {
@@ -49,6 +49,7 @@ final class ClientLog extends Handler {
     @Override
     public void publish(LogRecord entry) {
         Throwable thrown = entry.getThrown();
+        Failure.haltIfHeapIsFull(thrown);
         if (thrown != null && REASONS.size() < MOST_REASONS) {
             String reason = rootCause(thrown);
             // These follow every other reason.

@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -106,8 +108,10 @@ final class ClientSettings {
             entries = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()))
                     .getAppConfigurationEntry(section);
         } catch (NoSuchAlgorithmException invalid) {
-            throw Failure.usage(
-                    "--" + side + "-jaas: " + file + " cannot be read as a JAAS file: " + ClientLog.rootCause(invalid));
+            // The parser's message can quote a password, and the name can be one.
+            Matcher line = Pattern.compile("Line [0-9]+").matcher(ClientLog.rootCause(invalid));
+            throw Failure.usage("--" + side + "-jaas must name a file that can be read as a JAAS file."
+                    + (line.find() ? " " + line.group() + " is wrong." : ""));
         }
         if (entries == null) {
             throw Failure.usage(file + " has no section " + section + ". Add it, or name another one with "

@@ -68,7 +68,7 @@ final class Copy {
         target.sync();
         source.tryBatches();
         target.tryBatches();
-        // The probe takes a zxid of the source, so it comes before the source has to stand still.
+        // The probes take zxids of the source, so they come before the source has to stand still.
         TreeChecks.warnOfLifetimes(source, findings);
         source.sync();
         long readAt = source.zxid();
@@ -83,7 +83,7 @@ final class Copy {
         }
         int skipped = write(plan);
         if (options.isFinal()) {
-            compare(readAt, !plan.isEmpty());
+            compare(readAt);
         }
         source.sync();
         zxids.raise();
@@ -144,7 +144,8 @@ final class Copy {
         if (!plan.isEmpty()) {
             TargetProbes.check(target, to, plan, findings);
         }
-        if (zxids.check(findings)) {
+        zxids.check(findings);
+        if (target.isCell()) {
             TreeChecks.checkQuotasOfCell(target, from, findings);
         }
         progress.end();
@@ -170,6 +171,7 @@ final class Copy {
         }
         zxids.raise();
         if (plan.isEmpty() && !hasWritten) {
+            marker.endIfOpen();
             return 0;
         } else if (!marker.begin()) {
             out.println("warning: The copy may not write its marker in " + Address.RESERVED
@@ -182,12 +184,15 @@ final class Copy {
         return skipped;
     }
 
-    /** A source whose zxid is still {@code readAt} has not changed, and need not be read again. */
-    private void compare(long readAt, boolean hasWritten) {
+    /** The source comes last, so that no write to it during the run escapes. If its zxid is still {@code readAt}, there was none. */
+    private void compare(long readAt) {
+        target.sync();
+        read("comparing the target", false, true);
         Tree before = from;
         source.sync();
-        target.sync();
-        read("comparing", source.zxid() != readAt, hasWritten);
+        if (source.zxid() != readAt) {
+            read("comparing the source", true, false);
+        }
         Findings findings = new Findings();
         Set<String> moved = new HashSet<>(from.ephemeral());
         moved.addAll(from.unreadable());

@@ -27,6 +27,8 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.X509Exception;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.SetDataRequest;
 import org.jspecify.annotations.Nullable;
 
 /** The session with one side, which is ZooKeeper or a cell. No request blocks, and their replies arrive on the client's thread. */
@@ -132,7 +134,7 @@ final class Ensemble implements AutoCloseable {
         if (code != Code.OK || isRefused) {
             Failure failure = isRefusal(code)
                     ? refusal()
-                    : Failure.of("Cannot connect to " + this + ": " + ClientLog.reasons()
+                    : Failure.of("Cannot connect to " + this + ": " + ClientLog.reasons("it does not answer")
                             + ". Check the address, whether the port has TLS (" + option("config")
                             + "), and the login. The server's log may say more.");
             close();
@@ -172,8 +174,8 @@ final class Ensemble implements AutoCloseable {
     }
 
     private Failure refusal() {
-        return Failure.of("The login at " + this + " has failed: " + ClientLog.reasons() + ". Check " + option("jaas")
-                + " and " + option("digest") + ", and which logins the server demands.");
+        return Failure.of("The login at " + this + " has failed: " + ClientLog.reasons("the server has refused it")
+                + ". Check " + option("jaas") + " and " + option("digest") + ", and which logins the server demands.");
     }
 
     /** Waits until the server has all writes so far. Opens a new session if the last one has expired. */
@@ -225,6 +227,10 @@ final class Ensemble implements AutoCloseable {
     /** Whether this is ZooKeeper 3.4, which has no containers, no TTL nodes and no znode for its configuration. */
     boolean isOldest() {
         return Window.result(acl(ZooDefs.CONFIG_NODE)).code() == Code.NONODE;
+    }
+
+    boolean isCell() {
+        return Window.result(probe(Op.setData(Address.ZXID, new byte[] {'1'}, -1))) != Code.NONODE;
     }
 
     /** The replies are in the order of the paths. */
@@ -296,6 +302,15 @@ final class Ensemble implements AutoCloseable {
         return null;
     }
 
+    /** Sends a create or a setData without a multi. */
+    CompletableFuture<Reply<Integer>> write(Op operation) {
+        if (operation.toRequestRecord() instanceof CreateRequest request) {
+            return create(request.getPath(), request.getData(), request.getAcl());
+        }
+        SetDataRequest request = (SetDataRequest) operation.toRequestRecord();
+        return setData(request.getPath(), request.getData(), request.getVersion());
+    }
+
     CompletableFuture<Reply<Integer>> create(String path, byte @Nullable [] data, List<ACL> acl) {
         return once(replied -> client.create(
                 path,
@@ -362,7 +377,7 @@ final class Ensemble implements AutoCloseable {
             result.completeExceptionally(new Interruption("the connection to " + this + " was lost"));
         } else {
             result.completeExceptionally(Failure.of("For " + PATIENCE_SECONDS + " s there was no connection to " + this
-                    + ": " + ClientLog.reasons() + ". Repeat the copy when it is back."));
+                    + ": " + ClientLog.reasons("it does not answer") + ". Repeat the copy when it is back."));
         }
     }
 

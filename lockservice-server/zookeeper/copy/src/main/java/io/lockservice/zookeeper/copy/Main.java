@@ -114,6 +114,13 @@ public final class Main implements Callable<Integer> {
     /** Runs the command, and ends the process. */
     public static void main(String[] arguments) {
         configureLibraries();
+        // This loads the class while there is room.
+        Failure.haltIfHeapIsFull(null);
+        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
+            Failure.haltIfHeapIsFull(thrown);
+            thrown.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
         boolean isTerminal = CommandLine.Help.Ansi.AUTO.enabled();
         System.exit(new Main(System.getenv(), writer(System.out), writer(System.err), isTerminal).run(arguments));
     }

@@ -37,8 +37,7 @@ final class Marker {
         if (plan.isEmpty() || isBlank(tree, plan)) {
             return null;
         }
-        byte[] data = Window.result(target.data(path)).value();
-        Matcher content = CONTENT.matcher(data == null ? "" : new String(data, StandardCharsets.UTF_8));
+        Matcher content = CONTENT.matcher(read());
         if (!content.matches()) {
             return "The target has a tree that is not an earlier copy";
         } else if (Collections.disjoint(
@@ -53,13 +52,14 @@ final class Marker {
                 : null;
     }
 
-    /** Whether the target has nothing to lose: at most a top without data, whose ACL is open or stays. */
+    /** Whether the target has nothing to lose: at most a top without data, which stays, and whose ACL is open or stays. */
     private static boolean isBlank(Tree tree, Plan plan) {
         Znode top = tree.znodes().get(Tree.TOP);
         Change change = plan.changes().get(Tree.TOP);
         return top == null
                 || (tree.znodes().size() == 1
                         && top.data().length() <= 0
+                        && plan.deletions().isEmpty()
                         && (change == null
                                 || top.acl().equals(Ids.OPEN_ACL_UNSAFE)
                                 || top.acl().equals(change.wanted().acl())));
@@ -72,6 +72,18 @@ final class Marker {
 
     void end() {
         write(target.zxid());
+    }
+
+    /** A run that was killed after its last write leaves nothing to copy, but a marker that would excuse every later write. */
+    void endIfOpen() {
+        if (read().startsWith(WRITING + " ")) {
+            end();
+        }
+    }
+
+    private String read() {
+        byte[] data = Window.result(target.data(path)).value();
+        return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
     private boolean write(long zxid) {

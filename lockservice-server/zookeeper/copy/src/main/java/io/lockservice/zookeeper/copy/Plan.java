@@ -1,5 +1,7 @@
 package io.lockservice.zookeeper.copy;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,11 +32,12 @@ record Plan(List<String> deletions, NavigableMap<String, Change> changes) {
      *
      * @param isRoot whether the target's top is {@code /}. That cannot be deleted, so its counts may stay higher
      */
-    static Plan of(NavigableMap<String, Znode> source, NavigableMap<String, Znode> target, boolean isRoot) {
+    static Plan of(Map<String, Znode> source, Map<String, Znode> target, boolean isRoot) {
         Set<String> created = new HashSet<>();
         Map<String, Integer> children = new HashMap<>();
         Map<String, Integer> newChildren = new HashMap<>();
-        source.descendingMap().forEach((path, wanted) -> {
+        childrenFirst(source).forEach(path -> {
+            Znode wanted = Objects.requireNonNull(source.get(path));
             Znode old = target.get(path);
             boolean isTop = path.equals(Tree.TOP);
             boolean isNew =
@@ -43,8 +46,9 @@ record Plan(List<String> deletions, NavigableMap<String, Change> changes) {
                 created.add(path);
             }
             if (!isTop) {
-                children.merge(Tree.parent(path), 1, Integer::sum);
-                newChildren.merge(Tree.parent(path), isNew ? 1 : 0, Integer::sum);
+                String parent = Tree.parent(path);
+                children.merge(parent, 1, Integer::sum);
+                newChildren.merge(parent, isNew ? 1 : 0, Integer::sum);
             }
         });
         NavigableMap<String, Change> changes = new TreeMap<>();
@@ -67,10 +71,16 @@ record Plan(List<String> deletions, NavigableMap<String, Change> changes) {
             }
         });
         return new Plan(
-                target.descendingKeySet().stream()
+                childrenFirst(target).stream()
                         .filter(path -> !source.containsKey(path) || created.contains(path))
                         .toList(),
                 changes);
+    }
+
+    private static List<String> childrenFirst(Map<String, Znode> tree) {
+        List<String> paths = new ArrayList<>(tree.keySet());
+        Collections.reverse(paths);
+        return paths;
     }
 
     private static boolean canBecome(Znode old, Znode wanted, int newChildren) {

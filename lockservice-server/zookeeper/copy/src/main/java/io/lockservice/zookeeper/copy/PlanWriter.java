@@ -15,7 +15,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -39,9 +38,9 @@ final class PlanWriter {
     /** The znodes that are gone from the source, or have another ACL, since the plan was made. The next run copies them. */
     private final Set<String> skipped = ConcurrentHashMap.newKeySet();
 
-    /** A change with the data for its next write. */
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Filled(Change change, byte @Nullable [] data) {}
+    private interface Write {
+        Op of(Change change, byte @Nullable [] data);
+    }
 
     private PlanWriter(Ensemble source, Ensemble target, Progress progress) {
         this.source = source;
@@ -93,8 +92,11 @@ final class PlanWriter {
                         Collectors.toList()));
         Batch<Change> batch = new Batch<>(
                 window,
-                some -> fill(some, change -> change.writes() == 0)
-                        .thenCompose(all -> splitIfGrown(all, this::sendCreations)));
+                some -> sendWithData(
+                        some,
+                        change -> change.writes() == 0,
+                        (change, data) -> Op.create(
+                                inTarget(change.path()), data, change.wanted().acl(), CreateMode.PERSISTENT)));
         for (List<Change> level : levels.values()) {
             for (Change change : level) {
                 if (!change.path().equals(Tree.TOP) && skipped.contains(Tree.parent(change.path()))) {
@@ -110,23 +112,6 @@ final class PlanWriter {
             }
             batch.finish();
         }
-    }
-
-    /** A znode that is alone needs no multi, which could make its request too long. */
-    private CompletableFuture<?> sendCreations(List<Filled> all) {
-        if (all.size() == 1) {
-            Filled only = all.get(0);
-            String path = inTarget(only.change().path());
-            return target.create(path, only.data(), only.change().wanted().acl())
-                    .thenAccept(reply -> check(reply, path, 1));
-        }
-        return send(all.stream()
-                .map(each -> Op.create(
-                        inTarget(each.change().path()),
-                        each.data(),
-                        each.change().wanted().acl(),
-                        CreateMode.PERSISTENT))
-                .toList());
     }
 
     private void raiseCounts(Collection<Change> changes) {
@@ -154,8 +139,7 @@ final class PlanWriter {
     }
 
     private void writeData(Collection<Change> changes) {
-        Batch<Change> batch = new Batch<>(
-                window, some -> fill(some, change -> true).thenCompose(all -> splitIfGrown(all, this::sendData)));
+        Batch<Change> batch = new Batch<>(window, some -> sendWithData(some, change -> true, this::lastWrite));
         for (Change change : changes) {
             if (change.writes() > 0 && !skipped.contains(change.path())) {
                 batch.add(change, bytes(change) + change.wanted().data().length());
@@ -164,64 +148,48 @@ final class PlanWriter {
         batch.finish();
     }
 
-    private CompletableFuture<?> sendData(List<Filled> all) {
-        if (all.size() == 1) {
-            Filled only = all.get(0);
-            String path = inTarget(only.change().path());
-            return target.setData(path, only.data(), lastVersion(only.change()))
-                    .thenAccept(reply -> check(reply, path, 1));
-        }
-
-        return send(all.stream()
-                .map(each -> Op.setData(inTarget(each.change().path()), each.data(), lastVersion(each.change())))
-                .toList());
-    }
-
-    /** Data that have grown since the plan must not make a multi too long. */
-    private static CompletableFuture<Void> splitIfGrown(
-            List<Filled> all, Function<List<Filled>, CompletableFuture<?>> send) {
-        long bytes = all.stream()
-                .map(Filled::data)
-                .mapToLong(data -> data == null ? 0 : data.length)
-                .sum();
-        Stream<List<Filled>> parts = bytes > 2 * Batch.BYTES ? all.stream().map(List::of) : Stream.of(all);
-        return CompletableFuture.allOf(parts.map(send).toArray(CompletableFuture<?>[]::new));
-    }
-
-    private static int lastVersion(Change change) {
-        return (int) (change.firstVersion() + change.writes() - 1);
+    private Op lastWrite(Change change, byte @Nullable [] data) {
+        return Op.setData(inTarget(change.path()), data, (int) (change.firstVersion() + change.writes() - 1));
     }
 
     /**
      * Reads data from the source again. They may be newer than the plan; the next run then finds a higher version. But they must not go
      * under an ACL that the source has changed since.
      */
-    private CompletableFuture<List<Filled>> fill(List<Change> changes, Predicate<Change> needsData) {
+    private CompletableFuture<?> sendWithData(List<Change> changes, Predicate<Change> needsData, Write write) {
         List<String> paths = changes.stream()
                 .filter(needsData)
                 .map(change -> source.address().resolve(change.path()))
                 .toList();
-        return source.data(paths).thenApply(all -> {
+        return source.data(paths).thenCompose(all -> {
             Iterator<Reply<byte[]>> replies = all.iterator();
-            List<Filled> filled = new ArrayList<>();
+            List<Op> operations = new ArrayList<>();
+            long bytes = 0;
             for (Change change : changes) {
                 Reply<byte[]> reply = needsData.test(change) ? replies.next() : null;
                 if (reply == null) {
-                    filled.add(new Filled(change, NO_DATA));
+                    operations.add(write.of(change, NO_DATA));
                 } else if (reply.isOk() && change.wanted().stamp().hasAclOf(reply.stat())) {
-                    filled.add(new Filled(change, reply.value()));
+                    operations.add(write.of(change, reply.value()));
+                    bytes += reply.stat().getDataLength();
                 } else {
                     skipped.add(change.path());
                 }
             }
-            return filled;
+            // Data that have grown since the plan must not make a multi too long.
+            return operations.size() > 1 && bytes <= 2 * Batch.BYTES
+                    ? send(operations)
+                    : CompletableFuture.allOf(
+                            operations.stream().map(this::sendAlone).toArray(CompletableFuture<?>[]::new));
         });
     }
 
-    private CompletableFuture<?> send(List<Op> operations) {
-        if (operations.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
+    /** A multi around large data could make the request too long. */
+    private CompletableFuture<Void> sendAlone(Op operation) {
+        return target.write(operation).thenAccept(reply -> check(reply, operation.getPath(), 1));
+    }
+
+    private CompletableFuture<Void> send(List<Op> operations) {
         return target.multi(operations)
                 .thenAccept(reply -> check(
                         reply,

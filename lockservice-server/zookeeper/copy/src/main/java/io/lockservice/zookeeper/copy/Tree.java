@@ -1,23 +1,23 @@
 package io.lockservice.zookeeper.copy;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Map;
 
 /**
- * The znodes of one side. Their paths are relative: the top is {@link #TOP}, and its child is {@code /child}. A parent sorts before its
+ * The znodes of one side. Their paths are relative: the top is {@link #TOP}, and its child is {@code /child}. A parent comes before its
  * children.
  *
  * @param znodes those that are not ephemeral and could be read
  * @param unreadable those that the login may not read. Their children are unknown
  * @param invalid those whose names only an old ZooKeeper allows
  */
-record Tree(NavigableMap<String, Znode> znodes, List<String> ephemeral, List<String> unreadable, List<String> invalid) {
+record Tree(Map<String, Znode> znodes, List<String> ephemeral, List<String> unreadable, List<String> invalid) {
     static final String TOP = "";
 
     static Tree empty() {
-        return new Tree(new TreeMap<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        return new Tree(new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
 
     /** Not for the top. */

@@ -105,7 +105,8 @@ final class TreeChecks {
         findings.warning("If the tree has containers, they become persistent: no request tells which znodes they are.");
         Op create = Op.create(
                 Address.RESERVED + "/none/none", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, 1);
-        if (Window.result(source.probe(create)) != Code.UNIMPLEMENTED) {
+        // A cell has none, and would log the probe as a client's mistake.
+        if (!source.isCell() && Window.result(source.probe(create)) != Code.UNIMPLEMENTED) {
             findings.warning(
                     "The source allows TTL nodes. They become persistent, because no request tells which znodes they are. Delete them in the target when their time is over. A cell cannot create any.");
         }

@@ -55,9 +55,8 @@ final class Window {
 
     private static RuntimeException unwrapped(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (cause instanceof OutOfMemoryError) {
-            return Failure.of(
-                    "The heap is too small for these trees. Raise it, for example with JDK_JAVA_OPTIONS=-Xmx4g.");
+        if (cause instanceof Error error) {
+            throw error;
         }
         return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }

@@ -6,8 +6,6 @@ import org.apache.zookeeper.Op;
 
 /** Programs keep zxids as fencing tokens, so the target's should go on above the source's. A cell can be told to, and ZooKeeper cannot. */
 final class Zxids {
-    private static final String PATH = Address.RESERVED + "/zxid";
-
     private final Ensemble source;
     private final Ensemble target;
     private boolean canRaise;
@@ -17,9 +15,8 @@ final class Zxids {
         this.target = target;
     }
 
-    /** Returns whether the target is a cell, because ZooKeeper knows no such request. */
-    boolean check(Findings findings) {
-        Code code = Window.result(target.probe(Op.setData(PATH, wanted(), -1)));
+    void check(Findings findings) {
+        Code code = Window.result(target.probe(Op.setData(Address.ZXID, wanted(), -1)));
         canRaise = code == Code.OK;
         boolean isBelow = target.zxid() <= source.zxid();
         if (isBelow && code == Code.NOAUTH) {
@@ -29,12 +26,12 @@ final class Zxids {
             findings.warning(
                     "The source's zxids are higher than a cell's can be. Programs that keep zxids as fencing tokens need a reset.");
         }
-        return code != Code.NONODE;
     }
 
     void raise() {
         if (canRaise) {
-            Code code = Window.result(target.setData(PATH, wanted(), -1)).code();
+            Code code =
+                    Window.result(target.setData(Address.ZXID, wanted(), -1)).code();
             if (code != Code.OK) {
                 throw Failure.of(
                         "The cell has refused to raise its zxids: " + code + ". Its log may say why. Repeat the copy.");

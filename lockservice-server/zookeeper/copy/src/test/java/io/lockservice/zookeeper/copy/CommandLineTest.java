@@ -63,7 +63,8 @@ class CommandLineTest {
             --source-config | ssl.keyStore.password=hunter2   | no key that begins with
             --target-config | zookeeper.ssl.client.enable=yes | must be true or false
             --source-jaas   | KafkaServer { a required; };    | has no section Client
-            --target-jaas   | Client { a                      | cannot be read as a JAAS file
+            --target-jaas   | Client { a                      | can be read as a JAAS file
+            --target-jaas   | C { a required p="${hunter2}"; }; | can be read as a JAAS file
             """)
     void aWrongFileIsExplained(String option, String content, String words, @TempDir Path directory)
             throws IOException {

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -368,6 +369,62 @@ class CopyTest {
         })) {
             copy("--final", current, target.address(), "/foreign").is(1, "differ from the source's", "  /foreign/a");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFinalRunFindsAWriteToTheSourceWhileItCompares(boolean isFromCell) throws Exception {
+        String top = "/late-" + isFromCell;
+        ZooKeeper writer = isFromCell ? cellClient : zk;
+        put(writer, top, top + "/a");
+        AtomicInteger lists = new AtomicInteger();
+        // The target has no children to list before the comparison.
+        try (Relay target = new Relay(isFromCell ? current : oneReplica, (type, request) -> {
+            if (type == ZooDefs.OpCode.getChildren2 && request.contains(top) && lists.incrementAndGet() == 1) {
+                writer.setACL(top + "/a", only(OWNER), -1);
+            }
+            return true;
+        })) {
+            copy("--final", isFromCell ? inCell : current, target.address(), top)
+                    .is(1, "does not stand still", "  " + top + "/a");
+        }
+    }
+
+    @Test
+    void theFinalRunReadsEachAclOnceAndListsNoLeaf() throws Exception {
+        put(zk, "/count");
+        putMany(zk, "/count/n", 500, OPEN);
+        copy(current, inCell, "/count").is(0);
+        write(zk, "/count/n7", "newer", 1);
+        AtomicInteger requests = new AtomicInteger();
+        try (Relay target = new Relay(oneReplica, (type, request) -> {
+            requests.addAndGet(request.contains("/count") ? 1 : 0);
+            return true;
+        })) {
+            copy("--final", "--overwrite", current, target.address(), "/count").is(0, "changed 1");
+        }
+        assertTrue(requests.get() < 550, requests + " requests");
+    }
+
+    @Test
+    void aCounterWithoutDataIsNotReplacedWithoutOverwrite() throws Exception {
+        put(zk, "/counter");
+        put(cellClient, "/counter", "", OPEN);
+        write(cellClient, "/counter", "", 3);
+        copy(current, inCell, "/counter").is(3, "not an earlier copy");
+        assertEquals(3, cellClient.exists("/counter", false).getVersion());
+    }
+
+    @Test
+    void aRunWithNothingToCopyEndsTheMarkerOfAKilledOne() throws Exception {
+        put(zk, "/killed");
+        copy(current, inCell, "/killed").is(0);
+        cellClient.sync("/");
+        String marker = "/zookeeper/copy-" + UUID.nameUUIDFromBytes(bytes("/killed"));
+        write(cellClient, marker, Long.MAX_VALUE + " 1 " + current + " /killed", 1);
+        copy("--final", current, inCell, "/killed").is(0, "Created 0 znodes");
+        put(cellClient, "/killed/precious");
+        copy(current, inCell, "/killed").is(3, "Somebody has written");
     }
 
     @Test
