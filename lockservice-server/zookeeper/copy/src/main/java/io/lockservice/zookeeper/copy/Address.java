@@ -43,6 +43,7 @@ record Address(List<String> servers, String top) {
 
     /** A valid path without a slash at its end. */
     private static String prefix(String path) {
+        Failure.checkDecoded(path, "The path");
         String prefix = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
         try {
             PathUtils.validatePath(prefix.isEmpty() ? path : prefix);

@@ -1,5 +1,6 @@
 package io.lockservice.zookeeper.copy;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -14,9 +15,11 @@ import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.server.auth.DigestLoginModule;
 import org.jspecify.annotations.Nullable;
 
 /** The logins and the TLS of one side, from the files that its programs have already. */
@@ -67,7 +70,9 @@ final class ClientSettings {
             readJaas(jaas);
         }
         String variable = "ZOOKEEPER_" + side.toUpperCase(Locale.ROOT) + "_DIGEST";
-        digests = (digest == null ? environment.getOrDefault(variable, "") : text(digest, "digest"))
+        digests = (digest == null
+                        ? Failure.checkDecoded(environment.getOrDefault(variable, ""), variable)
+                        : text(digest, "digest"))
                 .lines()
                 .filter(line -> !line.isBlank())
                 .toList();
@@ -96,6 +101,10 @@ final class ClientSettings {
             if (known.equals(ZKClientConfig.SECURE_CLIENT) && !value.matches("(?i)true|false")) {
                 throw Failure.usage(key + " in " + file + " must be true or false, and is '" + value + "'.");
             }
+            if (known.endsWith("Store.location") && !value.isEmpty() && !new File(value).canRead()) {
+                throw Failure.usage(
+                        key + " in " + file + " must name a file that can be read, and is '" + value + "'.");
+            }
             config.setProperty(known, key.equals(KAFKA_HOST_CHECK) ? String.valueOf(!value.isEmpty()) : value);
         }
     }
@@ -113,11 +122,13 @@ final class ClientSettings {
             throw Failure.usage("--" + side + "-jaas must name a file that can be read as a JAAS file."
                     + (line.find() ? " " + line.group() + " is wrong." : ""));
         }
-        if (entries == null) {
+        if (entries == null && text(file, "jaas").startsWith(section)) {
+            throw Failure.usage(file + " begins with a byte order mark. Save it as UTF-8 without one.");
+        } else if (entries == null) {
             throw Failure.usage(file + " has no section " + section + ". Add it, or name another one with "
                     + ZKClientConfig.LOGIN_CONTEXT_NAME_KEY + " in the file of --" + side + "-config.");
         }
-        SECTIONS.put(side, entries);
+        SECTIONS.put(side, Stream.of(entries).map(ClientSettings::withOwnModule).toArray(AppConfigurationEntry[]::new));
         Configuration.setConfiguration(new Configuration() {
             @Override
             public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String name) {
@@ -127,6 +138,14 @@ final class ClientSettings {
         config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, side);
         // In this mode, which is its default, the client refuses DIGEST-MD5.
         config.setProperty("zookeeper.fips-mode", config.getProperty("zookeeper.fips-mode", "false"));
+    }
+
+    /** Kafka's guides name one of its own modules for a password. The copy lacks those, and ZooKeeper's does the same. */
+    private static AppConfigurationEntry withOwnModule(AppConfigurationEntry entry) {
+        return entry.getOptions().keySet().containsAll(List.of("username", "password"))
+                ? new AppConfigurationEntry(
+                        DigestLoginModule.class.getName(), entry.getControlFlag(), entry.getOptions())
+                : entry;
     }
 
     /** Editors begin a file with a byte order mark, and older files of properties are in Latin-1. */

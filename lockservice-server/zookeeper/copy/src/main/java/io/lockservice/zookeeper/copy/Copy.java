@@ -171,17 +171,17 @@ final class Copy {
         }
         zxids.raise();
         if (plan.isEmpty() && !hasWritten) {
-            marker.endIfOpen();
+            marker.endIfOpen(to);
             return 0;
         } else if (!marker.begin()) {
             out.println("warning: The copy may not write its marker in " + Address.RESERVED
                     + " of the target, so the next run needs --overwrite.");
         }
         progress.begin("writing", plan.operations(), "operations");
-        int skipped = PlanWriter.write(plan, source, target, progress);
+        PlanWriter.Result written = PlanWriter.write(plan, source, target, progress);
         progress.end();
-        marker.end();
-        return skipped;
+        marker.end(to.aclWrites() - to.aclWrites(plan.deletions()) + written.aclWrites());
+        return written.skipped();
     }
 
     /** The source comes last, so that no write to it during the run escapes. If its zxid is still {@code readAt}, there was none. */

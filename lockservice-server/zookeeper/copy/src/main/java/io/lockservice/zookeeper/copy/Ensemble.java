@@ -175,7 +175,8 @@ final class Ensemble implements AutoCloseable {
 
     private Failure refusal() {
         return Failure.of("The login at " + this + " has failed: " + ClientLog.reasons("the server has refused it")
-                + ". Check " + option("jaas") + " and " + option("digest") + ", and which logins the server demands.");
+                + ". Check the users and passwords in " + option("jaas") + " and " + option("digest")
+                + ". A server that demands SASL needs " + option("jaas") + ".");
     }
 
     /** Waits until the server has all writes so far. Opens a new session if the last one has expired. */

@@ -27,6 +27,14 @@ final class Failure extends RuntimeException {
         return new Failure(message, 2);
     }
 
+    /** Returns an argument or a variable, unless Java has replaced bytes in it that the locale does not know. */
+    static String checkDecoded(String text, String what) {
+        if (text.contains("\uFFFD")) {
+            throw usage(what + " has characters that the locale does not know. Set LC_ALL=C.UTF-8.");
+        }
+        return text;
+    }
+
     static Failure obstacles(String message) {
         return new Failure(message, 3);
     }

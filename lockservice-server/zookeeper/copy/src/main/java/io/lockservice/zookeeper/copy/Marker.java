@@ -11,14 +11,15 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode in the target's {@code /zookeeper} that says whose copy a tree is, and up to which zxid the copy has written it. It only decides
+ * A znode in the target's {@code /zookeeper} that says whose copy a tree is, and how far the copy has written it: the last zxid, and the
+ * number of writes of ACLs, which leave no zxid in a znode. It only decides
  * whether a run needs {@code --overwrite}. What has to be copied follows from the trees alone.
  */
 final class Marker {
     /** A run that is killed cannot note the zxid of its last write. */
     private static final long WRITING = Long.MAX_VALUE;
 
-    private static final Pattern CONTENT = Pattern.compile("([0-9]{1,19}) ([0-9]{1,19}) (\\S+) (/.*)");
+    private static final Pattern CONTENT = Pattern.compile("([0-9]{1,19}) ([0-9]{1,19}) (\\S+) ([0-9]{1,19}) (/.*)");
 
     private final Ensemble source;
     private final Ensemble target;
@@ -43,11 +44,12 @@ final class Marker {
         } else if (Collections.disjoint(
                         List.of(content.group(3).split(",", -1)),
                         source.address().servers())
-                || !content.group(4).equals(source.address().top())
+                || !content.group(5).equals(source.address().top())
                 || Long.parseUnsignedLong(content.group(2)) > source.zxid()) {
-            return "The target has a copy of another source, which was " + content.group(3) + content.group(4);
+            return "The target has a copy of another source, which was " + content.group(3) + content.group(5);
         }
         return tree.lastZxid() > Long.parseUnsignedLong(content.group(1))
+                        || tree.aclWrites() > Long.parseUnsignedLong(content.group(4))
                 ? "Somebody has written to the target's tree since the last copy"
                 : null;
     }
@@ -67,17 +69,17 @@ final class Marker {
 
     /** Returns false if the copy may not write the marker. */
     boolean begin() {
-        return write(WRITING);
+        return write(WRITING, WRITING);
     }
 
-    void end() {
-        write(target.zxid());
+    void end(long aclWrites) {
+        write(target.zxid(), aclWrites);
     }
 
     /** A run that was killed after its last write leaves nothing to copy, but a marker that would excuse every later write. */
-    void endIfOpen() {
+    void endIfOpen(Tree tree) {
         if (read().startsWith(WRITING + " ")) {
-            end();
+            end(tree.aclWrites());
         }
     }
 
@@ -86,8 +88,8 @@ final class Marker {
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
-    private boolean write(long zxid) {
-        byte[] data = (zxid + " " + source.zxid() + " " + source.address().connectString() + " "
+    private boolean write(long zxid, long aclWrites) {
+        byte[] data = (zxid + " " + source.zxid() + " " + source.address().connectString() + " " + aclWrites + " "
                         + source.address().top())
                 .getBytes(StandardCharsets.UTF_8);
         Code code = Window.result(target.setData(path, data, -1)).code();

@@ -38,6 +38,8 @@ final class PlanWriter {
     /** The znodes that are gone from the source, or have another ACL, since the plan was made. The next run copies them. */
     private final Set<String> skipped = ConcurrentHashMap.newKeySet();
 
+    private long aclWrites;
+
     private interface Write {
         Op of(Change change, byte @Nullable [] data);
     }
@@ -48,8 +50,10 @@ final class PlanWriter {
         this.progress = progress;
     }
 
-    /** Returns the number of znodes that it has left to the next run. */
-    static int write(Plan plan, Ensemble source, Ensemble target, Progress progress) {
+    /** {@code skipped} counts the znodes that are left to the next run. */
+    record Result(int skipped, long aclWrites) {}
+
+    static Result write(Plan plan, Ensemble source, Ensemble target, Progress progress) {
         PlanWriter writer = new PlanWriter(source, target, progress);
         Collection<Change> changes = plan.changes().values();
         writer.delete(plan.deletions());
@@ -58,7 +62,7 @@ final class PlanWriter {
         writer.raiseCounts(changes);
         writer.writeData(changes);
         writer.setAcls(changes, Change::setsAclLast, change -> change.wanted().acl());
-        return writer.skipped.size();
+        return new Result(writer.skipped.size(), writer.aclWrites);
     }
 
     private void delete(List<String> paths) {
@@ -71,6 +75,7 @@ final class PlanWriter {
     private void setAcls(Collection<Change> changes, Predicate<Change> isDue, Function<Change, List<ACL>> acl) {
         for (Change change : changes) {
             if (isDue.test(change) && !skipped.contains(change.path())) {
+                aclWrites++;
                 String path = inTarget(change.path());
                 window.start(
                         0, () -> target.setAcl(path, acl.apply(change)).thenAccept(reply -> check(reply, path, 1)));

@@ -46,6 +46,7 @@ class CommandLineTest {
             /app            | /                | is no connect string
             zk1             | app              | is no path
             zk1             | ''               | is no path
+            zk1             | /gr\uFFFDn      | the locale
             zk1             | /a//b            | is no path
             zk1             | /zookeeper/quota | belongs to the server
             zk1/zookeeper   | /                | belongs to the server
@@ -62,6 +63,8 @@ class CommandLineTest {
             --target-digest | ''                              | one user:password
             --source-config | ssl.keyStore.password=hunter2   | no key that begins with
             --target-config | zookeeper.ssl.client.enable=yes | must be true or false
+            --source-config | zookeeper.ssl.keystore.location=/no/such/file | a file that can be read
+            --source-jaas   | \uFEFFClient { a required; };  | byte order mark
             --source-jaas   | KafkaServer { a required; };    | has no section Client
             --target-jaas   | Client { a                      | can be read as a JAAS file
             --target-jaas   | C { a required p="${hunter2}"; }; | can be read as a JAAS file

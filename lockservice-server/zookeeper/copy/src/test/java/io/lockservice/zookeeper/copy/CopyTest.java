@@ -407,6 +407,20 @@ class CopyTest {
     }
 
     @Test
+    void anAclThatWasChangedInTheTargetIsNotUndoneWithoutOverwrite() throws Exception {
+        put(zk, "/closed", "/closed/secret", "/closed/gone");
+        copy(current, inCell, "/closed").is(0);
+        zk.setACL("/closed/gone", only(OWNER), -1);
+        Map<String, String> logins = Map.of("ZOOKEEPER_SOURCE_DIGEST", OWNER, "ZOOKEEPER_TARGET_DIGEST", OWNER);
+        copy(logins, current, inCell, "/closed").is(0, "changed 1");
+        zk.delete("/closed/gone", -1);
+        copy(logins, current, inCell, "/closed").is(0, "deleted 1");
+
+        cellClient.setACL("/closed/secret", only(OWNER), -1);
+        copy(logins, current, inCell, "/closed").is(3, "Somebody has written", "  /closed/secret");
+    }
+
+    @Test
     void aCounterWithoutDataIsNotReplacedWithoutOverwrite() throws Exception {
         put(zk, "/counter");
         put(cellClient, "/counter", "", OPEN);
@@ -421,7 +435,7 @@ class CopyTest {
         copy(current, inCell, "/killed").is(0);
         cellClient.sync("/");
         String marker = "/zookeeper/copy-" + UUID.nameUUIDFromBytes(bytes("/killed"));
-        write(cellClient, marker, Long.MAX_VALUE + " 1 " + current + " /killed", 1);
+        write(cellClient, marker, Long.MAX_VALUE + " 1 " + current + " 0 /killed", 1);
         copy("--final", current, inCell, "/killed").is(0, "Created 0 znodes");
         put(cellClient, "/killed/precious");
         copy(current, inCell, "/killed").is(3, "Somebody has written");
@@ -485,7 +499,7 @@ class CopyTest {
                         + "\nzookeeper.ssl.trustStore.location=" + authority);
         String jaas = file(
                 "client.jaas",
-                "Client { org.apache.zookeeper.server.auth.DigestLoginModule required username=kafka password=red; };");
+                "Client { org.apache.kafka.common.security.plain.PlainLoginModule required username=kafka password=red; };");
         String digest = file("digest", SUPERUSER + "\n");
 
         copy(
