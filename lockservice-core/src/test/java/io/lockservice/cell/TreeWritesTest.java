@@ -23,6 +23,7 @@ import io.lockservice.cell.read.Queries;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +73,24 @@ final class TreeWritesTest {
         teams.expire(A);
         TestCell.assertFailed(ProblemCode.PERMISSION_DENIED, finish());
         assertTrue(teams.cell.holds(Teams.session(B), "t/d"));
+    }
+
+    /** The lock names no ACL. Its waiter has lost the right because the ACLs became strict, and goes with the next change of any ACL. */
+    @Test
+    void nobodySeesAWaitThatAnUnfinishedDeletionOfAclsHasEnded() {
+        Teams older = Teams.upgraded();
+        StateMachine state = older.cell.machine;
+        String mark = "services/web/.drain:1";
+        older.may(A, TestCell.acquire(mark, LockMode.EXCLUSIVE, 0));
+        older.may(B, TestCell.acquire(mark, LockMode.EXCLUSIVE, 1_000));
+        older.may(OPERATOR, new Request.CloseCell());
+        older.may(B, Teams.write("b", ""));
+        state.apply(new Command.Continue(1, 0));
+        state.apply(command(OPERATOR, Teams.delete("acl", true)));
+        while (state.queued(name(mark), Teams.session(B)) != null) {
+            state.apply(Objects.requireNonNull(state.pendingWork().next(0)));
+        }
+        assertTrue(state.holdsBack(ClientCall.of(new Request.GetLock(name(mark)))));
     }
 
     @Test

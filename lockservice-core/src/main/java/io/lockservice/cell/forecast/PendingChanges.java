@@ -37,7 +37,13 @@ final class PendingChanges {
     boolean isLockOf(Name name) {
         return state.pendingWork().blocksGrants(name)
                 || state.namespace().grantable().contains(name)
-                || (state.namespace().contended().contains(name) && mayRevokeWaits());
+                || (mayRevokeWaits() && isLocked(name));
+    }
+
+    /** A lock without waiters counts too, because an earlier chunk may have ended their waits. */
+    private boolean isLocked(Name name) {
+        Node node = state.namespace().find(name);
+        return node != null && node.lock().isInUse();
     }
 
     /** With strict ACLs, each change among the files of ACLs checks the rights of all waiters again. */
