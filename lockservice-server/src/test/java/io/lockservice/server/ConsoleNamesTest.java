@@ -391,6 +391,9 @@ class ConsoleNamesTest {
         browser.click("//dialog//button[text()='Cancel']");
 
         cell.send("PUT", "/v1/acls/ls/test/guarded/file", "{}");
+        // The editor moves when the ACLs above it go, and a click would miss it.
+        browser.awaitValue(
+                "[...document.querySelectorAll('dd')].some(each => each.innerText.includes('admins'))", "false");
         browser.fill("Content", "x".repeat(300_000));
         browser.button("Save");
         browser.await("at most 262144 bytes");
