@@ -39,7 +39,7 @@ public enum Library {
             "io.vertx:vertx-web:io.vertx.ext.web.Router"),
     MICROMETER(
             "Micrometer",
-            "1.13.0",
+            "1.13.2",
             "io.micrometer:micrometer-bom",
             "io.micrometer:micrometer-core:io.micrometer.core.instrument.Meter",
             "io.micrometer:micrometer-registry-prometheus:io.micrometer.prometheusmetrics.PrometheusConfig"),
