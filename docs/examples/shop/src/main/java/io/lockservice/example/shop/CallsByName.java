@@ -31,9 +31,10 @@ final class CallsByName implements Calls {
     @Override
     public Future<Answer> get(String service, String uri) {
         int turn = ThreadLocalRandom.current().nextInt(Short.MAX_VALUE);
+        // The instances can change between attempts, so their number does not limit the attempts.
         return registry.resolve(service)
                 .compose(known -> Attempts.of(
-                        Math.min(Attempts.MOST, known.instances().size()),
+                        known.instances().isEmpty() ? 0 : Attempts.MOST,
                         service,
                         number -> Answer.get(http, to(service, uri, turn + number))));
     }
