@@ -105,7 +105,9 @@ final class WriteRequest {
         Runnable translation = read(type, in);
         if (refused == null) {
             try {
-                isTooLarge = parts.size() == mostParts || extraBytes > MOST_EXTRA_BYTES;
+                // An operator who allows many parts also allows the heap for them, with paths of a usual length.
+                isTooLarge = parts.size() == mostParts
+                        || extraBytes > Math.max(MOST_EXTRA_BYTES, (PART_BYTES + 128L) * mostParts);
                 if (isTooLarge) {
                     throw ErrorReply.of(TOO_LARGE);
                 }
