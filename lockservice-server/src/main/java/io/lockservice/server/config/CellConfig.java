@@ -244,38 +244,27 @@ public record CellConfig(
 
     /** This configuration with other rules for the clients of the ZooKeeper ports. */
     public CellConfig withZooKeeper(ZooKeeperLogins logins) {
-        return new CellConfig(
-                cell,
-                replicas,
-                settings,
-                allowedOrigins,
-                allowedHosts,
-                backupDirectory,
-                tls,
-                security,
-                logsJson,
-                checkNetworks,
-                logins);
+        return copy(replicas, settings, tls, security, checkNetworks, logins);
     }
 
     /** This configuration with other networks for health checks. */
     public CellConfig withCheckNetworks(Networks networks) {
-        return copy(replicas, settings, tls, security, networks);
+        return copy(replicas, settings, tls, security, networks, zooKeeperLogins);
     }
 
     /** This configuration with other settings. */
     public CellConfig withSettings(Settings values) {
-        return copy(replicas, values, tls, security, checkNetworks);
+        return copy(replicas, values, tls, security, checkNetworks, zooKeeperLogins);
     }
 
     /** This configuration with TLS between the replicas. */
     public CellConfig withTls(Tls certificates) {
-        return copy(replicas, settings, certificates, security, checkNetworks);
+        return copy(replicas, settings, certificates, security, checkNetworks, zooKeeperLogins);
     }
 
     /** This configuration with other rules for callers. */
     public CellConfig withSecurity(Security rules) {
-        return copy(replicas, settings, tls, rules, checkNetworks);
+        return copy(replicas, settings, tls, rules, checkNetworks, zooKeeperLogins);
     }
 
     /**
@@ -292,7 +281,7 @@ public record CellConfig(
         known.members().stream()
                 .filter(each -> member(each.id()).isEmpty())
                 .forEach(each -> all.add(new Member(each.id(), each.host(), each.bus(), each.http())));
-        return copy(all, settings, tls, security, checkNetworks);
+        return copy(all, settings, tls, security, checkNetworks, zooKeeperLogins);
     }
 
     /** This configuration with {@code member} in the place of the replica with its id. */
@@ -300,10 +289,16 @@ public record CellConfig(
         List<Member> all = replicas.stream()
                 .map(each -> each.id() == member.id() ? member : each)
                 .toList();
-        return copy(all, settings, tls, security, checkNetworks);
+        return copy(all, settings, tls, security, checkNetworks, zooKeeperLogins);
     }
 
-    private CellConfig copy(List<Member> all, Settings values, @Nullable Tls files, Security rules, Networks networks) {
+    private CellConfig copy(
+            List<Member> all,
+            Settings values,
+            @Nullable Tls files,
+            Security rules,
+            Networks networks,
+            ZooKeeperLogins logins) {
         return new CellConfig(
                 cell,
                 all,
@@ -315,7 +310,7 @@ public record CellConfig(
                 rules,
                 logsJson,
                 networks,
-                zooKeeperLogins);
+                logins);
     }
 
     /** Whether the HTTP port uses TLS. */
