@@ -186,7 +186,7 @@ public final class Forecast {
         return bytes * most / MOST_WEIGHED;
     }
 
-    /** The node and its event, and the same for each missing directory above it.  No request makes a parent with a long name. */
+    /** The node and its event, and the same for each missing directory above it. No request makes a parent with a long name. */
     private long created(Name name, Content content) {
         long each = NODE_BYTES + (state.isAnyRestricted() ? state.aclOf(name).heapBytes() : 0);
         long bytes = each + Node.heapBytes(name, content) + Heap.of(name);

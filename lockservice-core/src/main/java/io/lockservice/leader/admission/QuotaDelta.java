@@ -187,7 +187,7 @@ final class QuotaDelta {
         }
     }
 
-    /** Creates the node and the directories above it, as far as they are missing.  No request makes a parent with a long name. */
+    /** Creates the node and the directories above it, as far as they are missing. No request makes a parent with a long name. */
     private void create(Name name, int bytes) {
         int length = bytes;
         for (Name at = name;

@@ -216,7 +216,7 @@ final class PlanWriter {
         };
         if (advice != null) {
             throw Failure.of("The target has refused to write " + path + ": " + reply.code() + ". " + advice
-                    + ", and repeat the copy. It goes on where it has stopped.");
+                    + ", and repeat the copy. It resumes where it stopped.");
         }
         progress.add(operations);
     }
