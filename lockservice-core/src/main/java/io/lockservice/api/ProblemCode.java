@@ -77,6 +77,11 @@ public enum ProblemCode {
             Decided.BY_STATE,
             "Not a directory",
             "The name, or one above it, is a file: only locks can be below it."),
+    CANNOT_ROLL_BACK(
+            409,
+            Decided.BEFORE_LOG,
+            "The rollback is not possible",
+            "Nothing was done. `detail` says what is in the way."),
     CHANGE_IN_PROGRESS(
             409,
             Decided.BEFORE_LOG,
@@ -113,6 +118,11 @@ public enum ProblemCode {
             "These events are no longer kept",
             "`oldestRevision` is the smallest `since` that can be answered. Read the current state, and continue from the"
                     + " Lockservice-Revision of that answer."),
+    VERSION_GONE(
+            410,
+            Decided.BEFORE_LOG,
+            "That version is not kept",
+            "`detail` names the file. GET /v1/history/<name> lists the versions that are kept."),
     UPGRADE_REQUIRED(
             426,
             Decided.BY_REQUEST,

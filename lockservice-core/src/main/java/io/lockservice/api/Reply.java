@@ -3,6 +3,9 @@ package io.lockservice.api;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.api.history.FileVersion;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.RollbackStep;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -201,6 +204,33 @@ public sealed interface Reply {
     /** A node in a tree. If it is not {@code readable} for the caller, the tree lacks its content and what is below it. */
     record Descendant(Stat stat, boolean readable, @Nullable Content content) {}
 
+    /**
+     * A page of versions, the newest first. It may be empty although more follow.
+     *
+     * @param rule the one that counts for the name; null if there is none
+     * @param next where the next page begins; null on the last page
+     */
+    record Versions(
+            @Nullable HistoryRule rule,
+            List<FileVersion> versions,
+            @Nullable EventPosition next) implements Reply {}
+
+    /** A file as it was. */
+    record OldFile(FileVersion version, Content content) implements Reply {}
+
+    /** The rules of the history, in name order. */
+    record HistoryRules(List<HistoryRule> rules) implements Reply {}
+
+    /**
+     * What a rollback would do.
+     *
+     * @param steps up to 1,000, in the order in which they must be done. The nodes that are kept come last
+     * @param inFirst how many of the steps are in the first transaction. Only these have their contents
+     * @param changes the number of all steps, without the nodes that are kept
+     * @param transactions how many they need
+     */
+    record RollbackPlan(List<RollbackStep> steps, int inFirst, int changes, int transactions) implements Reply {}
+
     /** The names of a node's ACLs; null allows everybody. */
     record Acl(
             @Nullable String read,
@@ -241,7 +271,7 @@ public sealed interface Reply {
     /**
      * One user's usage of a limit.
      *
-     * @param quota the key of the limit in the configuration, or one of the first three constants
+     * @param quota the key of the limit in the configuration, or one of the first four constants
      * @param kind what {@code name} is: one of the other constants
      */
     record Use(String quota, String kind, String name, long used) {
@@ -253,6 +283,9 @@ public sealed interface Reply {
 
         /** The heap of the outcomes that are kept under idempotency keys, in bytes. */
         public static final String OUTCOMES = "outcomeBytes";
+
+        /** The heap of the earlier versions of files, in bytes. */
+        public static final String HISTORY = "historyBytes";
 
         /** All users together. The name is empty. */
         public static final String ALL = "all";

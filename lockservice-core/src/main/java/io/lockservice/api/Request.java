@@ -2,6 +2,8 @@ package io.lockservice.api;
 
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import java.util.Comparator;
@@ -31,6 +33,10 @@ public sealed interface Request {
                     TestAcl,
                     CheckAcls,
                     GetUsage,
+                    ListVersions,
+                    ReadVersion,
+                    PlanRollback,
+                    ListHistoryRules,
                     Cached,
                     GetCell {}
 
@@ -51,6 +57,7 @@ public sealed interface Request {
                     OpenHandle,
                     CloseHandle,
                     RaiseRevision,
+                    ChangeHistory,
                     Transaction {
         /** Whether the request is refused if the call has no session. */
         default boolean needsSession() {
@@ -77,6 +84,7 @@ public sealed interface Request {
                     || this instanceof DeleteNode
                     || this instanceof SetAcl
                     || this instanceof RaiseRevision
+                    || this instanceof ChangeHistory
                     || this instanceof Govern) {
                 return false;
             }
@@ -370,6 +378,43 @@ public sealed interface Request {
      * caller needs the right to write {@code name}. Only ZooKeeper's port sends it, and keeps it below the numbers of a restore.
      */
     record RaiseRevision(Name name, long revision) implements Write, OfNode {}
+
+    // History
+
+    /** Changes what the cell keeps of the past. For operators, and for the principals that the node's ACL for change names. */
+    sealed interface ChangeHistory extends Write permits SetHistoryRule, RemoveHistoryRule, EraseHistory {}
+
+    /** Sets how many earlier versions the files at and below a name keep. A new rule needs its node. */
+    record SetHistoryRule(HistoryRule rule) implements ChangeHistory {}
+
+    /** Removes a rule, so that the one above it counts. */
+    record RemoveHistoryRule(Name name) implements ChangeHistory {}
+
+    /** Drops all earlier versions of a file, which need not exist. */
+    record EraseHistory(Name name) implements ChangeHistory {}
+
+    /** Lists the rules for names that the caller may read. */
+    record ListHistoryRules() implements Read {}
+
+    /**
+     * Lists the versions of a file, or the changes at and below a directory, the newest first. The node may have been deleted.
+     *
+     * @param deleted whether to list only the deletions of files that are still missing
+     * @param after the {@code next} of the previous page, or null
+     */
+    record ListVersions(
+            Name name, boolean deleted, int limit, @Nullable EventPosition after) implements Read {}
+
+    /** Reads a file as it was at a past moment. */
+    record ReadVersion(Name name, Moment moment) implements Read {}
+
+    /**
+     * Finds the writes that give a file, or all that is at and below a directory, the contents of a past moment. It changes nothing.
+     *
+     * @param unchangedSince the plan is refused if it would undo a change after this revision; null for no such condition
+     * @param isResumed whether the caller has done a part of this rollback, whose first plan was at {@code unchangedSince}
+     */
+    record PlanRollback(Name name, Moment to, @Nullable Long unchangedSince, boolean isResumed) implements Read {}
 
     // Access control
 

@@ -13,6 +13,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.api.history.HistoryRule;
 import io.lockservice.cell.acl.AclFiles;
 import io.lockservice.cell.acl.EntryPoints;
 import io.lockservice.cell.acl.ReplyRedactor;
@@ -25,6 +26,8 @@ import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.forecast.CallConflicts;
 import io.lockservice.cell.forecast.Forecast;
+import io.lockservice.cell.history.PastVersion;
+import io.lockservice.cell.history.PastVersions;
 import io.lockservice.cell.read.Queries;
 import io.lockservice.cell.read.QueuePlace;
 import io.lockservice.cell.repeat.RequestId;
@@ -137,8 +140,7 @@ public final class StateMachine {
     /** Applies the next command of the log. */
     public Applied apply(Command command) {
         Change change = state.begin();
-        Reply reply = execution.execute(command, change);
-        state.finish(change);
+        Reply reply = state.run(change, () -> execution.execute(command, change));
         Applied applied = change.applied(reply, state);
         events.add(applied.events());
         if (command instanceof Command.LimitHeap) {
@@ -535,6 +537,21 @@ public final class StateMachine {
         return total(Table::heapBytes);
     }
 
+    /** {@link #heapBytes} without the earlier versions of files. Only this counts against a write, because the versions give way. */
+    public long firmHeapBytes() {
+        return heapBytes() - pastVersions().heapBytes();
+    }
+
+    /** The earlier versions of files. This is a view. */
+    public PastVersions pastVersions() {
+        return state.history().versions();
+    }
+
+    /** The rule that says how many versions a name keeps, or null if there is none. */
+    public @Nullable HistoryRule historyRuleFor(Name name) {
+        return state.history().rules().ruleFor(name);
+    }
+
     private long total(ToLongFunction<Table> ofTable) {
         long total = 0;
         for (int i = 0; i < tables.size(); i++) {
@@ -667,6 +684,12 @@ public final class StateMachine {
                 throw new WireException("the content of '" + node.name() + "' does not match its checksum");
             }
             state.restore(node);
+        } else if (StateRecords.isPastVersion(key)) {
+            PastVersion past = StateRecords.pastVersion(key, value);
+            if (!past.hasItsContent()) {
+                throw new WireException("an earlier content of '" + past.name() + "' does not match its checksum");
+            }
+            state.history().versions().add(past);
         } else if (StateRecords.isEvent(key)) {
             events.add(List.of(StateRecords.event(value)));
         } else if (StateRecords.isEventBlock(key)) {
@@ -677,7 +700,7 @@ public final class StateMachine {
     }
 
     /**
-     * The {@link #recomputedDigest} of the state that {@link #restore} would build. Keeps neither nodes nor idempotency keys:
+     * The {@link #recomputedDigest} of the state that {@link #restore} would build. Keeps no nodes, versions or idempotency keys:
      * there may be millions, and a second copy in the heap would make garbage collection stall the replica.
      *
      * @throws WireException if the records are not valid
@@ -693,6 +716,9 @@ public final class StateMachine {
                 sum += EventLog.hash(StateRecords.event(record.getValue()));
             } else if (StateRecords.isEventBlock(record.getKey())) {
                 sum += EventLog.hashOfBlock(record.getValue());
+            } else if (StateRecords.isPastVersion(record.getKey())) {
+                sum += StateRecords.pastVersion(record.getKey(), record.getValue())
+                        .recomputedHash();
             } else if (StateRecords.isIdempotencyKey(record.getKey()) && rest.keptKeyCount() > 0) {
                 // The first one is restored, because the digest also depends on whether there is any.
                 sum += StateRecords.hashOfIdempotencyKey(record.getValue());

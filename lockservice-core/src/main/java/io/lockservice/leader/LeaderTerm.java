@@ -128,6 +128,7 @@ public final class LeaderTerm {
                 lockDelays,
                 new InheritedLocks(state, orphans, lockDelays, budget),
                 new ContainerReaper(proposals, state, settings.get(Setting.FILES_EMPTY_KEEP_MS), budget),
+                new HistoryTrimmer(proposals, state, host, settings, budget),
                 acknowledgements,
                 new KeyRetirement(proposals, state, settings.get(Setting.IDEMPOTENCY_KEEP_MS)));
     }

@@ -90,8 +90,12 @@ final class Reads {
 
     /** The size of a list that takes as long as the work that a reply does not show. */
     private long unseenBytes(Request request, Reply reply) {
-        if (reply instanceof Reply.Failed failed) {
+        if (request instanceof Request.PlanRollback) {
+            return ReplySize.MOST_BYTES;
+        } else if (reply instanceof Reply.Failed failed) {
             return failed.problem().code() == ProblemCode.CONTENT_TOO_LARGE ? ReplySize.MOST_BYTES : 0;
+        } else if (request instanceof Request.ListVersions) {
+            return SEARCH_BYTES;
         } else if (request instanceof Request.ListSessions) {
             return (long) PASSED_BYTES * sessions.getAsInt();
         } else if (request instanceof Request.ReadEvents read

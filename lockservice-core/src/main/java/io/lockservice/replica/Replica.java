@@ -146,7 +146,7 @@ public final class Replica {
         leadership = paxos.leadership();
         checkpoints = new CheckpointDuties(settings, recovered, state, paxos, outbox, forCheckpoints);
         rooms = new DiskRooms(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
-        heaps = new FullHeaps(self, paxos, state::heapBytes, new HeapReports());
+        heaps = new FullHeaps(self, paxos, state::firmHeapBytes, new HeapReports());
         versions = new Versions(self, settings.dataIncarnation(), settings.version());
         levels = new VersionDuties(settings, state, paxos, versions, this::administered);
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
@@ -641,6 +641,11 @@ public final class Replica {
         @Override
         public long nowNanos() {
             return nowNanos;
+        }
+
+        @Override
+        public long wallMs() {
+            return wallMs;
         }
 
         @Override

@@ -88,9 +88,16 @@ final class UsagePages {
             return SESSIONS;
         }
         add(QUOTAS_NODES.key(), Use.ALL, "", usage.nodes());
-        add(QUOTAS_CONTENT_BYTES.key(), Use.ALL, "", usage.totals().contentBytes());
+        add(
+                QUOTAS_CONTENT_BYTES.key(),
+                Use.ALL,
+                "",
+                usage.totals().contentBytes() + state.pastVersions().contentBytes());
         add(Use.HEAP, Use.ALL, "", state.heapBytes());
-        usage.owners().forEach(this::addOwner);
+        add(Use.HISTORY, Use.ALL, "", state.pastVersions().heapBytes());
+        Set<String> owners = new TreeSet<>(usage.owners());
+        state.pastVersions().owners().stream().filter(each -> !each.isEmpty()).forEach(owners::add);
+        owners.forEach(this::addOwner);
         return DIRECTORIES;
     }
 
@@ -99,14 +106,17 @@ final class UsagePages {
     }
 
     private void addOwner(String each) {
+        long keptContent = each.isEmpty() ? 0 : state.pastVersions().contentBytesOf(each);
+        long keptHeap = each.isEmpty() ? 0 : state.pastVersions().keptBytesOf(each);
         add(QUOTAS_PRINCIPAL_NODES.key(), Use.OWNER, each, usage.totals().nodesOf(each));
         add(
                 QUOTAS_PRINCIPAL_CONTENT_BYTES.key(),
                 Use.OWNER,
                 each,
-                usage.totals().contentBytesOf(each));
+                usage.totals().contentBytesOf(each) + keptContent);
         add(QUOTAS_PRINCIPAL_SESSIONS.key(), Use.OWNER, each, usage.sessionsOf(each));
-        add(Use.HEAP, Use.OWNER, each, usage.heapBytesOf(each));
+        add(Use.HEAP, Use.OWNER, each, usage.heapBytesOf(each) + keptHeap);
+        add(Use.HISTORY, Use.OWNER, each, keptHeap);
         add(Use.OUTCOMES, Use.OWNER, each, usage.outcomeBytesOf(each));
     }
 
@@ -122,7 +132,8 @@ final class UsagePages {
                     QUOTAS_DIRECTORY_CONTENT_BYTES.key(),
                     Use.NODE,
                     child.path(),
-                    usage.totals().contentBytesAround(child));
+                    usage.totals().contentBytesAround(child)
+                            + state.pastVersions().contentBytesAround(child));
         }
         return children.size() < AT_ONCE
                 ? then

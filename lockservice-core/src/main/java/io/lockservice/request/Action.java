@@ -26,6 +26,8 @@ public enum Action {
     SET_ACL(Balance.NEITHER),
     /** Changes the rules for ACLs, or makes them strict. */
     CHANGE_RULES(Balance.NEITHER),
+    /** Changes the rules of the history, or erases versions. The node stays as it is. */
+    CHANGE_HISTORY(Balance.NEITHER),
     /** Skips revisions. */
     RAISE_REVISION(Balance.NEITHER),
     /** Opens a handle. It first closes one that has the same id. */

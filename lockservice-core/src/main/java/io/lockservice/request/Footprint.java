@@ -86,6 +86,17 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case REMOVE_ACL_RULE -> removeRule(it, ((Request.RemoveAclRule) request).name());
             case MAKE_ACLS_STRICT -> it.on(Scope.CELL).may(CHANGE_RULES);
             case RAISE_REVISION -> it.may(Action.RAISE_REVISION);
+            case SET_HISTORY_RULE ->
+                changeHistory(it, ((Request.SetHistoryRule) request).rule().name());
+            case REMOVE_HISTORY_RULE -> changeHistory(it, ((Request.RemoveHistoryRule) request).name());
+            case ERASE_HISTORY -> changeHistory(it, ((Request.EraseHistory) request).name());
+            case LIST_HISTORY_RULES -> it.on(Scope.CELL);
+            case LIST_VERSIONS ->
+                it.on(Scope.TREE, ((Request.ListVersions) request).name()).needs(TO_READ);
+            case READ_VERSION ->
+                it.on(Scope.ACL_FILES, ((Request.ReadVersion) request).name()).needs(TO_READ);
+            case PLAN_ROLLBACK ->
+                it.on(Scope.TREE, ((Request.PlanRollback) request).name()).needs(TO_READ);
             case OPEN_HANDLE -> openHandle(it, (Request.OpenHandle) request);
             case CLOSE_HANDLE -> it.may(Action.CLOSE_HANDLE).ofHandle(((Request.CloseHandle) request).handle());
             case READ_FILE, GET_LOCK, GET_PART_OF_LOCK, GET_ACL, EXPECT -> it;
@@ -195,6 +206,11 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
 
     private static Operation removeRule(Operation it, Name rule) {
         return it.may(CHANGE_RULES).naming(rule).about(rule.path());
+    }
+
+    /** A large deletion below the name must be over, or an erasure would miss what that adds. */
+    private static Operation changeHistory(Operation it, Name name) {
+        return it.on(Scope.TREE, name).needs(TO_CHANGE).may(Action.CHANGE_HISTORY);
     }
 
     /** A handle needs the rights for all its modes, and the right to read if it asks for events. */

@@ -231,7 +231,7 @@ public final class Operation {
 
     /** Whether the node, its lock or its ACLs may change. To open a handle changes none of these. */
     public boolean changesNode() {
-        return name != null && isWrite() && (creates() || !does(Action.OPEN_HANDLE));
+        return name != null && isWrite() && !does(Action.CHANGE_HISTORY) && (creates() || !does(Action.OPEN_HANDLE));
     }
 
     /** Whether the state can grow by more than an outcome and events. */

@@ -14,6 +14,7 @@ import static io.lockservice.request.RequestKind.Group.WRITE;
 import static io.lockservice.wire.Feature.ACL_QUESTIONS;
 import static io.lockservice.wire.Feature.CLOSING;
 import static io.lockservice.wire.Feature.DESCENDANTS;
+import static io.lockservice.wire.Feature.HISTORY;
 import static io.lockservice.wire.Feature.LEDGERS;
 import static io.lockservice.wire.Feature.LEVELS;
 import static io.lockservice.wire.Feature.PARTS;
@@ -78,7 +79,14 @@ public enum RequestKind {
     GET_PART_OF_SESSION(Request.GetSession.class, 50, PARTS, LONG_READ, OWNER_OR_OPERATORS, null),
     GET_PART_OF_LOCK(Request.GetLock.class, 51, PARTS, LONG_READ, ANYBODY, null),
     LIST_PARTS_OF_LOCKS(Request.ListLocks.class, 52, PARTS, LONG_READ, ANYBODY, null),
-    RAISE_REVISION(Request.RaiseRevision.class, 53, ZNODE_ROOT, WRITE, ANYBODY, "raise-revision");
+    RAISE_REVISION(Request.RaiseRevision.class, 53, ZNODE_ROOT, WRITE, ANYBODY, "raise-revision"),
+    SET_HISTORY_RULE(Request.SetHistoryRule.class, 54, HISTORY, WRITE, AUTHENTICATED, "set-history-rule"),
+    REMOVE_HISTORY_RULE(Request.RemoveHistoryRule.class, 55, HISTORY, WRITE, AUTHENTICATED, "remove-history-rule"),
+    ERASE_HISTORY(Request.EraseHistory.class, 56, HISTORY, WRITE, AUTHENTICATED, "erase-history"),
+    LIST_HISTORY_RULES(Request.ListHistoryRules.class, 57, HISTORY, LONG_READ, ANYBODY, null),
+    LIST_VERSIONS(Request.ListVersions.class, 58, HISTORY, LONG_READ, ANYBODY, null),
+    READ_VERSION(Request.ReadVersion.class, 59, HISTORY, SHORT_READ, ANYBODY, null),
+    PLAN_ROLLBACK(Request.PlanRollback.class, 60, HISTORY, LONG_READ, ANYBODY, null);
 
     /** How metrics count a request. A step builds only a limited number of long replies. */
     public enum Group {

@@ -106,7 +106,10 @@ public enum Feature {
      */
     CHECK_DETAILS(8, Feature.NO_RULES, Start.AFTER_FINISH),
     /** Znodes can have long and deep names, and long attributes. Earlier versions cannot read a request with such a name. */
-    LARGE_ZNODES(8, Feature.NO_RULES, Start.AFTER_FINISH);
+    LARGE_ZNODES(8, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /** Files keep their earlier versions. */
+    HISTORY(8, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

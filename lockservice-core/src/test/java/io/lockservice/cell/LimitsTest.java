@@ -75,6 +75,8 @@ final class LimitsTest {
         // These affect only reads and the count of the heap.
         known.put("CommandFailed.serialVersionUID", 1L);
         known.put("EntryPoints.MOST", 1_000L);
+        known.putAll(Map.of("HistoryReads.MOST_EXAMINED", 5_000L, "RollbackPlanner.MOST_NAMES", 50_000L));
+        known.putAll(Map.of("RollbackPlanner.MOST_LISTED", 1_000L, "RollbackPlanner.MOST_IN_A_TRANSACTION", 500L));
         known.put("SessionContents.MOST_BYTES_PER_CHAR", 6L);
         known.putAll(Map.of("Node.DRAIN_ROOM_BYTES", 1_000L, "Node.MARK_BYTES", 150L));
         known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "PendingTrees.TREE_BYTES", 8_000L));
@@ -83,6 +85,9 @@ final class LimitsTest {
         known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
         // This one counts only for long names and attributes.
         known.put("EventLog.MOST_LONG_CHARS", 256L << 10);
+        // These count only once the history has begun.
+        known.putAll(Map.of("History.DEFAULT_VERSIONS", 20L, "History.HEAP_SHARE", 8L));
+        known.putAll(Map.of("HistoryRules.MOST", 2_000L, "PastVersion.FIXED_BYTES", 450L));
         // This one counts only with strict ACLs.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.

@@ -17,6 +17,11 @@ abstract class SureLeader implements DutyHost {
     }
 
     @Override
+    public long wallMs() {
+        return 0;
+    }
+
+    @Override
     public boolean propose(Command command) {
         throw new AssertionError("not expected: " + command);
     }

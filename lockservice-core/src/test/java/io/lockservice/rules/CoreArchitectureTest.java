@@ -173,11 +173,11 @@ final class CoreArchitectureTest {
                 .resideInAnyPackage(allowed);
     }
 
-    /** Programs use the types of {@code api} and {@code api.event} by name, so these two stay as they are: one slice. */
+    /** Programs use the types of {@code api}, {@code api.event} and {@code api.history} by name, so these stay as they are: one slice. */
     private static final class Packages implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return SliceIdentifier.of(type.getPackageName().replaceFirst("\\.api\\.event$", ".api"));
+            return SliceIdentifier.of(type.getPackageName().replaceFirst("\\.api\\.(event|history)$", ".api"));
         }
 
         @Override

@@ -119,6 +119,15 @@ public final class ReplyCodec {
             ReplyFields.acls(out.tag(30), page);
         } else if (reply instanceof Reply.Descendants page) {
             ReplyFields.descendants(out.tag(34), page);
+        } else if (reply instanceof Reply.Versions page) {
+            HistoryFields.versions(out.tag(43), page);
+        } else if (reply instanceof Reply.OldFile file) {
+            HistoryFields.version(out.tag(44), file.version());
+            Values.content(out, file.content());
+        } else if (reply instanceof Reply.HistoryRules all) {
+            Fields.list(out.tag(45), all.rules(), HistoryFields::rule);
+        } else if (reply instanceof Reply.RollbackPlan plan) {
+            HistoryFields.plan(out.tag(46), plan);
         } else if (reply instanceof Reply.UsagePage page) {
             ReplyFields.usage(out.tag(31), page);
         } else if (reply instanceof Reply.EventPage page) {
@@ -199,6 +208,10 @@ public final class ReplyCodec {
             case 40 -> ReplyFields.sessionDetail(in, true, true);
             case 41 -> ReplyFields.lock(in, true);
             case 42 -> ReplyFields.lockPage(in, true);
+            case 43 -> HistoryFields.versions(in);
+            case 44 -> new Reply.OldFile(HistoryFields.version(in), Values.content(in));
+            case 45 -> new Reply.HistoryRules(Fields.list(in, HistoryFields::rule));
+            case 46 -> HistoryFields.plan(in);
             default -> throw Fields.unknown("reply", tag);
         };
     }

@@ -8,6 +8,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.api.history.RollbackStep;
 import io.lockservice.text.Utf8;
 import java.util.Collection;
 import java.util.function.ToLongFunction;
@@ -43,6 +44,12 @@ public final class ReplySize {
             return sum(page.children(), ReplySize::of);
         } else if (reply instanceof Reply.Descendants page) {
             return sum(page.descendants(), ReplySize::withContent);
+        } else if (reply instanceof Reply.Versions page) {
+            return sum(page.versions(), version -> 220 + of(version.name().path()) + of(version.principal()));
+        } else if (reply instanceof Reply.HistoryRules all) {
+            return sum(all.rules(), rule -> 50 + of(rule.name().path()));
+        } else if (reply instanceof Reply.RollbackPlan plan) {
+            return sum(plan.steps(), ReplySize::of);
         } else if (reply instanceof Reply.EventPage page) {
             return sum(page.events(), ReplySize::of);
         } else if (reply instanceof Reply.SessionPage page) {
@@ -113,6 +120,13 @@ public final class ReplySize {
     /** The size of the file of an ACL. */
     public static long of(Reply.AclFile file) {
         return 30 + of(file.acl()) + sum(file.principals(), ReplySize::of);
+    }
+
+    /** The size of a step of a rollback, with its content. */
+    public static long of(RollbackStep step) {
+        return 80
+                + of(step.name().path())
+                + (step.content() == null ? 0 : step.content().length());
     }
 
     /** The size of a stat. */

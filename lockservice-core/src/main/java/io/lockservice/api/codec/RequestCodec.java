@@ -56,7 +56,15 @@ public final class RequestCodec {
             Fields.name(out, of.name());
         }
         switch (kind) {
-            case RELEASE, FORCE_RELEASE, GET_LOCK, READ_FILE, GET_ACL, GET_CELL, MAKE_ACLS_STRICT, FINISH_UPGRADE -> {}
+            case RELEASE,
+                    FORCE_RELEASE,
+                    GET_LOCK,
+                    READ_FILE,
+                    GET_ACL,
+                    GET_CELL,
+                    MAKE_ACLS_STRICT,
+                    FINISH_UPGRADE,
+                    LIST_HISTORY_RULES -> {}
             case KEEP_ALIVE -> {
                 Request.KeepAlive keepAlive = (Request.KeepAlive) request;
                 out.text(keepAlive.session()).number(keepAlive.waitMs()).number(keepAlive.ack());
@@ -87,6 +95,26 @@ public final class RequestCodec {
             case UPDATE_FILE -> LedgerFields.update(out, (Request.UpdateFile) request);
             case EXPECT -> LedgerFields.expect(out, (Request.Expect) request);
             case RAISE_REVISION -> out.number(((Request.RaiseRevision) request).revision());
+            case SET_HISTORY_RULE -> HistoryFields.rule(out, ((Request.SetHistoryRule) request).rule());
+            case REMOVE_HISTORY_RULE -> Fields.name(out, ((Request.RemoveHistoryRule) request).name());
+            case ERASE_HISTORY -> Fields.name(out, ((Request.EraseHistory) request).name());
+            case LIST_VERSIONS -> {
+                Request.ListVersions list = (Request.ListVersions) request;
+                Fields.name(out, list.name());
+                Fields.optional(out.bool(list.deleted()).number(list.limit()), list.after(), Values::position);
+            }
+            case READ_VERSION -> {
+                Request.ReadVersion read = (Request.ReadVersion) request;
+                Fields.name(out, read.name());
+                HistoryFields.moment(out, read.moment());
+            }
+            case PLAN_ROLLBACK -> {
+                Request.PlanRollback plan = (Request.PlanRollback) request;
+                Fields.name(out, plan.name());
+                HistoryFields.moment(out, plan.to());
+                Fields.optional(out, plan.unchangedSince(), WireWriter::number);
+                out.bool(plan.isResumed());
+            }
             case REGISTER -> Values.content(out, ((Request.Register) request).content());
             case MAKE_DIRECTORY -> {
                 Request.MakeDirectory make = (Request.MakeDirectory) request;
@@ -281,6 +309,17 @@ public final class RequestCodec {
             case CLOSE_HANDLE -> new Request.CloseHandle(HandleFields.id(in));
             case CACHED -> new Request.Cached(cacheable(in));
             case RAISE_REVISION -> new Request.RaiseRevision(Fields.name(in), in.number());
+            case SET_HISTORY_RULE -> new Request.SetHistoryRule(HistoryFields.rule(in));
+            case REMOVE_HISTORY_RULE -> new Request.RemoveHistoryRule(Fields.name(in));
+            case ERASE_HISTORY -> new Request.EraseHistory(Fields.name(in));
+            case LIST_HISTORY_RULES -> new Request.ListHistoryRules();
+            case LIST_VERSIONS ->
+                new Request.ListVersions(
+                        Fields.name(in), in.bool(), in.smallNumber(), Fields.optional(in, Values::position));
+            case READ_VERSION -> new Request.ReadVersion(Fields.name(in), HistoryFields.moment(in));
+            case PLAN_ROLLBACK ->
+                new Request.PlanRollback(
+                        Fields.name(in), HistoryFields.moment(in), Fields.optional(in, WireReader::number), in.bool());
             case REGISTER -> new Request.Register(Fields.name(in), Values.content(in));
             case TEST_ACL -> new Request.TestAcl(Fields.name(in), in.text(), in.optionalText());
             case MAKE_ACLS_STRICT -> new Request.CloseCell();

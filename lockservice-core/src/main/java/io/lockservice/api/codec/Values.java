@@ -105,7 +105,8 @@ public final class Values {
         };
     }
 
-    static void kind(WireWriter out, NodeKind kind) {
+    /** Writes the kind of a node. */
+    public static void kind(WireWriter out, NodeKind kind) {
         out.tag(
                 switch (kind) {
                     case FILE -> 1;
@@ -113,7 +114,8 @@ public final class Values {
                 });
     }
 
-    static NodeKind kind(WireReader in) {
+    /** See {@link #kind(WireWriter, NodeKind)}. */
+    public static NodeKind kind(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
             case 1 -> NodeKind.FILE;
@@ -151,11 +153,11 @@ public final class Values {
         return new Condition(Fields.optional(in, r -> Fields.list(r, Values::version)), in.bool(), in.bool());
     }
 
-    private static void version(WireWriter out, Condition.Version version) {
+    static void version(WireWriter out, Condition.Version version) {
         out.number(version.instance()).number(version.contentGeneration());
     }
 
-    private static Condition.Version version(WireReader in) {
+    static Condition.Version version(WireReader in) {
         return new Condition.Version(in.number(), in.number());
     }
 

@@ -40,7 +40,8 @@ public final class Permissions {
     public Problem denied(Request request, ClientCall call) {
         if (!state.isAnyRestricted()
                 && !rights.isStrictFor(call.principal())
-                && RequestKind.of(request).callers() != RequestKind.Callers.OPERATORS) {
+                && RequestKind.of(request).callers() != RequestKind.Callers.OPERATORS
+                && !(request instanceof Request.ChangeHistory)) {
             // Everybody has every right.
             return null;
         } else if (!(request instanceof Request.Transaction)) {
@@ -66,6 +67,11 @@ public final class Permissions {
                     ProblemCode.PERMISSION_DENIED,
                     "only operators, and the principals that its ACL for change names, may release '" + operation.node()
                             + "' by force; ask an operator");
+        } else if (operation.does(Action.CHANGE_HISTORY) && !mayForce(operation.node(), call.principal())) {
+            return new Problem(
+                    ProblemCode.PERMISSION_DENIED,
+                    "only operators, and the principals that its ACL for change names, may change the history of '"
+                            + operation.node() + "'; ask an operator");
         } else if (teams.mayDrain(operation, call.principal())) {
             return null;
         }
@@ -82,8 +88,8 @@ public final class Permissions {
         return problem == null ? deniedBelow(operation, call) : problem;
     }
 
-    private boolean mayForce(Name lock, String principal) {
-        return mayRunCell(principal) || teams.isNamed(lock, Right.CHANGE, principal);
+    private boolean mayForce(Name name, String principal) {
+        return mayRunCell(principal) || teams.isNamed(name, Right.CHANGE, principal);
     }
 
     /** A handle needs the right to write also if it creates its node now, or could make it stay. */

@@ -110,6 +110,12 @@ public final class Rights {
         return has(name, Right.READ, principal);
     }
 
+    /** Whether {@code principal} may read a name now, and is in the ACL that it had earlier. {@code readAcl} is null if it had none. */
+    public boolean maySee(Name name, @Nullable String readAcl, String principal) {
+        boolean isExempt = ClientCall.isOperator(principal) || principal.equals(ClientCall.REPLICA);
+        return (isExempt || readAcl == null || files.lists(readAcl, principal)) && maySee(name, principal);
+    }
+
     /** Whether {@code principal} may read the event's node, if it has one: by its ACL now, and by the one that it had then. */
     public boolean maySee(Event event, String principal) {
         if (event.name() == null || ClientCall.isOperator(principal) || principal.equals(ClientCall.REPLICA)) {
@@ -120,9 +126,7 @@ public final class Rights {
         boolean isOfOthers = event.stat() != null
                 && isSecret(name)
                 && !principal.equals(event.stat().modifiedBy());
-        return (event.readAcl() == null || files.lists(event.readAcl(), principal))
-                && !isOfOthers
-                && maySee(name, principal);
+        return !isOfOthers && maySee(name, event.readAcl(), principal);
     }
 
     /** Whether {@code principal} may know that a node of this name exists, or that it does not. */

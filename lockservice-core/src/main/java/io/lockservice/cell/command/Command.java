@@ -2,6 +2,7 @@ package io.lockservice.cell.command;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
+import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
@@ -102,10 +103,13 @@ public sealed interface Command {
     record Continue(int chunkSize, long turn) implements Command {}
 
     /**
-     * Tells the time of the commands that follow, in milliseconds since 1970. It is only recorded: nothing expires by it. Does not change the
+     * Tells the time of the commands that follow, in milliseconds since 1970. No command lets anything expire by it. Does not change the
      * revision. Needs {@link Feature#TIMES}.
      */
     record SetTime(long ms) implements Command {}
+
+    /** Drops earlier versions of files, each with the older ones of its name. Does not change the revision. Needs {@link Feature#HISTORY}. */
+    record ForgetVersions(List<EventPosition> positions) implements Command {}
 
     /** Forgets the outcome of an idempotency key that will never be sent again. Needs {@link Feature#HEAP_LIMIT}. */
     record ForgetKey(KeyOutcomes.Scope scope, String key) implements Command {}

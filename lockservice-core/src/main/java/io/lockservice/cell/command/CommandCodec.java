@@ -4,6 +4,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.Fields;
 import io.lockservice.api.codec.RequestCodec;
+import io.lockservice.api.codec.Values;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.Check;
@@ -42,6 +43,7 @@ public final class CommandCodec {
     private static final int SET_TIME = 14;
     private static final int REMOVE_EMPTIED = 15;
     private static final int ANNOUNCE_EPOCH = 16;
+    private static final int FORGET_VERSIONS = 17;
 
     private CommandCodec() {}
 
@@ -92,6 +94,8 @@ public final class CommandCodec {
             out.number(remove.childRevision());
         } else if (command instanceof Command.AnnounceEpoch announce) {
             out.tag(ANNOUNCE_EPOCH).number(announce.epoch()).text(announce.after());
+        } else if (command instanceof Command.ForgetVersions forget) {
+            Fields.list(out.tag(FORGET_VERSIONS), forget.positions(), Values::position);
         } else if (command instanceof Command.SetTime time) {
             out.tag(SET_TIME).number(time.ms());
         } else if (command instanceof Command.LimitHeap limit) {
@@ -201,6 +205,7 @@ public final class CommandCodec {
             case STRETCH_LEASES -> new Command.StretchLeases(in.number(), in.bool());
             case REMOVE_EMPTIED -> new Command.RemoveEmptied(Fields.name(in), in.number());
             case ANNOUNCE_EPOCH -> new Command.AnnounceEpoch(in.number(), in.text());
+            case FORGET_VERSIONS -> new Command.ForgetVersions(Fields.list(in, Values::position));
             case SET_TIME -> new Command.SetTime(in.number());
             case LIMIT_HEAP -> new Command.LimitHeap(in.number());
             case CONTINUE -> new Command.Continue(in.smallNumber(), in.number());

@@ -142,6 +142,7 @@ public final class CallConflicts {
                     UNLOCK_ALL,
                     SET_ACL,
                     CHANGE_RULES,
+                    CHANGE_HISTORY,
                     RAISE_REVISION,
                     OPEN_SESSION,
                     END_SESSION_LATER -> false;

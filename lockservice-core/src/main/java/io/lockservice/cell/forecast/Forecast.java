@@ -106,6 +106,7 @@ public final class Forecast {
                     UNLOCK,
                     UNLOCK_ALL,
                     CHANGE_RULES,
+                    CHANGE_HISTORY,
                     RAISE_REVISION,
                     CLOSE_HANDLE,
                     END_SESSION,

@@ -61,7 +61,7 @@ public final class Queries {
         this.events = events;
     }
 
-    /** The caller has checked the rights to the request's node. PendingTrees and lists leave out what {@code principal} may not read. */
+    /** The caller has checked the rights to the request's node. Trees and lists leave out what {@code principal} may not read. */
     public Reply answer(Request.Read request, String principal, Elapsed elapsed) {
         Predicate<Name> maySee = name -> rights.maySee(name, principal);
         return switch (RequestKind.of(request)) {
@@ -77,6 +77,10 @@ public final class Queries {
             case GET_SESSION, GET_PART_OF_SESSION -> session((Request.GetSession) request, maySee, elapsed);
             case LIST_SESSIONS, LIST_SESSIONS_OF_ONE -> sessions((Request.ListSessions) request, principal, elapsed);
             case READ_EVENTS -> events((Request.ReadEvents) request, principal);
+            case LIST_HISTORY_RULES -> new HistoryReads(state, rights, principal).rules();
+            case LIST_VERSIONS -> new HistoryReads(state, rights, principal).list((Request.ListVersions) request);
+            case READ_VERSION -> new HistoryReads(state, rights, principal).read((Request.ReadVersion) request);
+            case PLAN_ROLLBACK -> new RollbackPlanner(state, rights, (Request.PlanRollback) request, principal).plan();
             case GET_ACL -> acl(((Request.GetAcl) request).name());
             case TEST_ACL -> rights.answer((Request.TestAcl) request, principal);
             case CHECK_ACLS -> aclPages.answer((Request.CheckAcls) request);
@@ -91,6 +95,9 @@ public final class Queries {
                     RELEASE,
                     FORCE_RELEASE,
                     RAISE_REVISION,
+                    SET_HISTORY_RULE,
+                    REMOVE_HISTORY_RULE,
+                    ERASE_HISTORY,
                     WRITE_FILE,
                     CREATE_FILE,
                     UPDATE_FILE,

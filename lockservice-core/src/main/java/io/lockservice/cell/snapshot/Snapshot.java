@@ -1,10 +1,14 @@
 package io.lockservice.cell.snapshot;
 
 import io.lockservice.api.NamedAcls;
+import io.lockservice.api.history.HistoryRule;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.history.History;
+import io.lockservice.cell.history.Horizons.Horizon;
+import io.lockservice.cell.history.PastVersion;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Waits;
@@ -25,6 +29,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * References to all records of the state at one moment; the records are immutable. The thread that owns the state copies
@@ -53,6 +58,9 @@ public final class Snapshot implements StateSnapshot {
     private final List<RequestOutcomes.Known> requests;
     private final List<RequestOutcomes.Entry> outcomes;
     private final KeyOutcomes.Copy keys;
+    private final @Nullable List<HistoryRule> historyRules;
+    private final List<Horizon> horizons;
+    private final List<PastVersion> versions;
 
     public Snapshot(State state, DedupTable dedup, EventLog.Copy events, Inboxes inboxes, long digest) {
         this.digest = digest;
@@ -76,6 +84,10 @@ public final class Snapshot implements StateSnapshot {
         requests = dedup.requests().known();
         outcomes = dedup.requests().entries();
         keys = dedup.keys().copy();
+        History history = state.history();
+        historyRules = history.rules().hasBegun() ? history.rules().all() : null;
+        horizons = history.horizons().all();
+        versions = List.copyOf(history.versions().byAge().values());
     }
 
     /** Copies up to {@code most} more nodes. Returns whether the snapshot is complete. */
@@ -108,6 +120,7 @@ public final class Snapshot implements StateSnapshot {
         records.unfinished(chunkSize, ended, trees);
         records.undelivered(undelivered);
         records.neededVersion(level);
+        records.history(historyRules, horizons, versions);
     }
 
     @Override

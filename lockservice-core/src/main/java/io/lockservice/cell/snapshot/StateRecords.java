@@ -9,16 +9,21 @@ import io.lockservice.api.NodeKind;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.codec.Fields;
 import io.lockservice.api.codec.HandleFields;
+import io.lockservice.api.codec.HistoryFields;
 import io.lockservice.api.codec.LedgerFields;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.Event;
+import io.lockservice.api.event.EventPosition;
+import io.lockservice.api.history.HistoryRule;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.history.Horizons.Horizon;
+import io.lockservice.cell.history.PastVersion;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.RequestOutcomes;
@@ -47,6 +52,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of a checkpoint. Each key starts with a byte for the kind of record, and keys ascend as unsigned bytes.
@@ -72,6 +78,9 @@ public final class StateRecords {
     private static final int UNFINISHED = 15;
     private static final int UNDELIVERED = 16;
     private static final int NEEDED_VERSION = 17;
+    private static final int HISTORY_RULES = 18;
+    private static final int HORIZON = 19;
+    private static final int PAST_VERSION = 20;
 
     /** A bit in the first byte of a node's record: the node is a directory. */
     private static final int DIRECTORY = 1;
@@ -90,6 +99,9 @@ public final class StateRecords {
 
     /** The key of a block of events is that of its first event, followed by a zero. */
     private static final int BLOCK_KEY_BYTES = 10;
+
+    /** The key of an earlier version has the revision that replaced it, and its index in that revision. */
+    private static final int VERSION_KEY_BYTES = 13;
 
     private static final List<Node.Stay> STAYS = List.of(Node.Stay.values());
 
@@ -332,6 +344,26 @@ public final class StateRecords {
         }
     }
 
+    /** Only a cell whose history has begun has these records. {@code rules} is null before that. */
+    void history(@Nullable List<HistoryRule> rules, List<Horizon> horizons, List<PastVersion> versions) {
+        if (rules != null) {
+            Fields.list(value, rules, HistoryFields::rule);
+            put(new byte[] {HISTORY_RULES});
+        }
+        for (Horizon horizon : horizons) {
+            HistoryRecords.horizon(value, horizon);
+            put(recordKey(HORIZON, horizon.node().path()));
+        }
+        for (PastVersion past : versions) {
+            HistoryRecords.version(value, past);
+            put(ByteBuffer.allocate(VERSION_KEY_BYTES)
+                    .put((byte) PAST_VERSION)
+                    .putLong(past.position().revision())
+                    .putInt(past.position().index())
+                    .array());
+        }
+    }
+
     private static byte[] recordKey(int kind, long number) {
         return ByteBuffer.allocate(9).put((byte) kind).putLong(number).array();
     }
@@ -341,7 +373,7 @@ public final class StateRecords {
         return ByteBuffer.allocate(1 + bytes.length).put((byte) kind).put(bytes).array();
     }
 
-    /** Restores a record that is neither a node nor an event. Throws {@link WireException} if it is not valid. */
+    /** Restores a record that is no node, event or version. Throws {@link WireException} if it is not valid. */
     public static void restore(
             byte[] key, byte[] value, State state, DedupTable dedup, EventLog events, Inboxes inboxes) {
         ByteBuffer of = ByteBuffer.wrap(key, 1, key.length - 1);
@@ -382,6 +414,12 @@ public final class StateRecords {
                 case HEAP_LIMIT -> state.heapLimit().set(in.number());
                 case UNFINISHED -> unfinished(in, state);
                 case UNDELIVERED -> state.undelivered().add(Undelivered.Delivery.read(in));
+                case HORIZON -> state.history().horizons().put(HistoryRecords.horizon(new Name(text(of)), in));
+                case HISTORY_RULES -> {
+                    state.history().rules().begin();
+                    Fields.<HistoryRule>list(in, HistoryFields::rule)
+                            .forEach(state.history().rules()::put);
+                }
                 case ACL_RULES -> {
                     state.rules().makeStrict();
                     Fields.<NamedAcls>list(in, Values::acls).forEach(state.rules()::put);
@@ -413,6 +451,20 @@ public final class StateRecords {
     /** Whether the record is a block of events. Throws {@link WireException} if the key is empty. */
     public static boolean isEventBlock(byte[] key) {
         return kind(key) == EVENT && key.length == BLOCK_KEY_BYTES;
+    }
+
+    /** Whether the record is an earlier version of a file. Throws {@link WireException} if the key is empty. */
+    public static boolean isPastVersion(byte[] key) {
+        return kind(key) == PAST_VERSION && key.length == VERSION_KEY_BYTES;
+    }
+
+    /** Decodes a version, see {@link #isPastVersion}. Throws {@link WireException} if it is damaged. */
+    public static PastVersion pastVersion(byte[] key, byte[] value) {
+        ByteBuffer of = ByteBuffer.wrap(key, 1, key.length - 1);
+        WireReader in = new WireReader(value);
+        PastVersion past = HistoryRecords.version(new EventPosition(of.getLong(), of.getInt()), in);
+        in.expectEnd();
+        return past;
     }
 
     /** Whether the record is an idempotency key. Throws {@link WireException} if the record's key is empty. */

@@ -15,6 +15,8 @@ import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.history.History;
+import io.lockservice.cell.history.Mark;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.Counters;
@@ -40,6 +42,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,7 @@ public final class State {
     private final AclRules rules = new AclRules();
     private final PendingTrees trees = new PendingTrees();
     private final Undelivered undelivered = new Undelivered();
+    private final History history;
     private final PendingWork pendingWork = new PendingWork(this);
     private long revision;
     private long epoch;
@@ -69,6 +74,7 @@ public final class State {
 
     public State(String cell) {
         namespace = new Namespace(cell);
+        history = new History(namespace, heapLimit);
     }
 
     public Namespace namespace() {
@@ -85,6 +91,10 @@ public final class State {
 
     public AclRules rules() {
         return rules;
+    }
+
+    public History history() {
+        return history;
     }
 
     public PendingTrees trees() {
@@ -157,8 +167,30 @@ public final class State {
         timeMs = Math.max(timeMs, toMs);
     }
 
-    /** Ends the command. The revision grows only if clients can see the change. */
-    public void finish(Change change) {
+    /**
+     * Runs a command, and keeps what it has replaced in the history.
+     *
+     * @param work does the command's changes, and returns its reply
+     */
+    public @Nullable Reply run(Change change, Supplier<@Nullable Reply> work) {
+        boolean hasHistory = history.rules().hasBegun();
+        if (hasHistory) {
+            namespace.beginNotes();
+        }
+        Reply reply = work.get();
+        finish(change);
+        if (hasHistory) {
+            String principal = change.author() == null ? null : change.principal();
+            history.record(namespace.endNotes(), new Mark(change.revision(), change.timeMs()), principal);
+        } else if (timeMs != 0 && has(Feature.HISTORY)) {
+            // Without a time, a rollback could not tell whether a moment is before the history began.
+            history.begin(new Mark(revision, timeMs));
+        }
+        return reply;
+    }
+
+    /** The revision grows only if clients can see the change. */
+    private void finish(Change change) {
         if (change.isVisible()) {
             revision = change.reached();
         }
@@ -682,7 +714,8 @@ public final class State {
 
     /** The tables of this part of the state. Only the {@link #counters} are in none. */
     public List<Table> tables() {
-        return List.of(
+        List<Table> own = List.of(
                 namespace, sessions, sessions.ended(), handles, endedHolds, heapLimit, rules, trees, undelivered);
+        return Stream.concat(own.stream(), history.tables().stream()).toList();
     }
 }

@@ -40,7 +40,7 @@ public record Acl(
     }
 
     /** Adds the three names to a hash. A slash stands for null, because no name of an ACL contains one. */
-    Hash64 addTo(Hash64 hash) {
+    public Hash64 addTo(Hash64 hash) {
         return hash.add(read == null ? "/" : read)
                 .add(write == null ? "/" : write)
                 .add(change == null ? "/" : change);

@@ -47,6 +47,7 @@ public final class Execution {
     private final TreeWrites trees;
     private final CommandConflicts commandConflicts;
     private final LedgerWrites edits;
+    private final HistoryWrites history;
 
     public Execution(State state, DedupTable dedup, Rights rights, Inboxes inboxes, int firstMaxContentBytes) {
         this.state = state;
@@ -63,6 +64,7 @@ public final class Execution {
         trees = new TreeWrites(state, permissions, nodes, acls);
         commandConflicts = new CommandConflicts(state);
         edits = new LedgerWrites(state);
+        history = new HistoryWrites(state);
     }
 
     /** Executes {@code command}. See {@code Applied.reply} for the result. */
@@ -111,6 +113,8 @@ public final class Execution {
             state.heapLimit().set(limit.bytes());
         } else if (command instanceof Command.Continue next) {
             goOn(next, change);
+        } else if (command instanceof Command.ForgetVersions forget) {
+            forget.positions().forEach(state.history()::forget);
         } else if (command instanceof Command.ForgetKey forget) {
             dedup.keys().forget(forget.scope(), forget.key());
         } else if (command instanceof Command.AcknowledgeEvents acknowledge) {
@@ -304,6 +308,9 @@ public final class Execution {
             case SET_ACL_RULE -> acls.setRule(((Request.SetAclRule) request).rule(), change);
             case REMOVE_ACL_RULE -> acls.removeRule(((Request.RemoveAclRule) request).name(), change);
             case MAKE_ACLS_STRICT -> acls.makeStrict(change);
+            case SET_HISTORY_RULE -> history.setRule(((Request.SetHistoryRule) request).rule(), change);
+            case REMOVE_HISTORY_RULE -> history.removeRule(((Request.RemoveHistoryRule) request).name(), change);
+            case ERASE_HISTORY -> history.erase(((Request.EraseHistory) request).name(), change);
             case OPEN_HANDLE -> handles.open((Request.OpenHandle) request, call, change);
             case CLOSE_HANDLE -> handles.close((Request.CloseHandle) request, change);
             case RAISE_REVISION -> {
@@ -327,6 +334,10 @@ public final class Execution {
                     LIST_CHILDREN,
                     LIST_DESCENDANTS,
                     READ_EVENTS,
+                    LIST_HISTORY_RULES,
+                    LIST_VERSIONS,
+                    READ_VERSION,
+                    PLAN_ROLLBACK,
                     CACHED,
                     GET_ACL,
                     TEST_ACL,

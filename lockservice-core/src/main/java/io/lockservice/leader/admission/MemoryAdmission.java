@@ -163,7 +163,7 @@ public final class MemoryAdmission implements Duty {
                 && !removesSomething(write)) {
             return LONG_EVENTS;
         }
-        long beyond = state.heapBytes() - limit;
+        long beyond = state.firmHeapBytes() - limit;
         // A recursive write is small, but can add any amount.
         if (write.footprint().any(each -> each.span() != null && each.addsData()) && beyond + addedBytes(write) > 0) {
             return NO_SPACE;
@@ -202,7 +202,7 @@ public final class MemoryAdmission implements Duty {
             return true;
         }
         return owner.isEmpty()
-                ? state.heapBytes() - limit < 2 * (limit / RESERVE_SHARE)
+                ? state.firmHeapBytes() - limit < 2 * (limit / RESERVE_SHARE)
                 : state.usage().outcomeBytesOf(owner) < limit / IN_FLIGHT_SHARE;
     }
 
@@ -226,7 +226,7 @@ public final class MemoryAdmission implements Duty {
     private boolean isBeyondShare(PendingCall write, long freeBytes) {
         long addedBytes = addedBytes(write);
         // Nobody has more than all have, so most writes need not look up their caller.
-        if (freeBytes - addedBytes >= FairLimiter.leftBy(state.heapBytes() + addedBytes)) {
+        if (freeBytes - addedBytes >= FairLimiter.leftBy(state.firmHeapBytes() + addedBytes)) {
             return false;
         }
         String owner = Usage.ownerOf(write.call());
@@ -243,7 +243,7 @@ public final class MemoryAdmission implements Duty {
     }
 
     private boolean isReserveUsed(long limit) {
-        return state.heapBytes() - limit >= limit / RESERVE_SHARE;
+        return state.firmHeapBytes() - limit >= limit / RESERVE_SHARE;
     }
 
     private boolean removesSomething(PendingCall write) {
@@ -299,7 +299,7 @@ public final class MemoryAdmission implements Duty {
             // Only the first one removes something.
             return TOO_MANY;
         }
-        long free = limit - state.heapBytes();
+        long free = limit - state.firmHeapBytes();
         long slack = limit / IN_FLIGHT_SHARE;
         long missing = proposed.bytes() + cost.bytes() - slack - Math.min(limit / 2, Math.max(0, free));
         if (missing <= 0) {

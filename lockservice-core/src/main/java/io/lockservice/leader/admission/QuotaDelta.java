@@ -119,6 +119,7 @@ final class QuotaDelta {
                     UNLOCK_ALL,
                     SET_ACL,
                     CHANGE_RULES,
+                    CHANGE_HISTORY,
                     RAISE_REVISION,
                     CLOSE_HANDLE,
                     END_SESSION,

@@ -126,6 +126,7 @@ public final class WriteSet {
                     UNLOCK,
                     UNLOCK_ALL,
                     CHANGE_RULES,
+                    CHANGE_HISTORY,
                     RAISE_REVISION,
                     OPEN_SESSION,
                     END_SESSION_LATER -> {}

@@ -13,6 +13,9 @@ public interface DutyHost {
     /** The monotonic time of the current step. */
     long nowNanos();
 
+    /** The wall clock of the current step, in milliseconds since 1970. It can jump, so no lease may depend on it. */
+    long wallMs();
+
     /** Proposes a command for the log. Returns false if too many commands are waiting. */
     boolean propose(Command command);
 

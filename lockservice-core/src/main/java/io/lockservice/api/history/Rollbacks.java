@@ -1,0 +1,38 @@
+package io.lockservice.api.history;
+
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Turns the plan of a rollback into an ordinary transaction, so that rights, quotas, caches and watchers treat it like any other write. */
+public final class Rollbacks {
+    private Rollbacks() {}
+
+    /**
+     * The first transaction of a plan. It fails if any of its nodes has changed since. It reads each node before it deletes it, so that
+     * its reply alone tells what was done: a retry gets that reply, although its own plan is another.
+     */
+    public static Request.Transaction transaction(Reply.RollbackPlan plan) {
+        List<Request> operations = new ArrayList<>();
+        for (RollbackStep step : plan.steps().subList(0, plan.inFirst())) {
+            Condition condition = step.current() == null
+                    ? new Condition(null, true, false)
+                    : new Condition(List.of(step.current()), false, false);
+            if (step.action() == RollbackStep.Action.DELETE) {
+                operations.add(new Request.GetStat(step.name(), false));
+                operations.add(new Request.DeleteNode(step.name(), false, condition));
+            } else if (step.kind() == NodeKind.DIRECTORY) {
+                operations.add(new Request.MakeDirectory(step.name(), false, true));
+            } else {
+                Content content = Objects.requireNonNull(step.content(), "the first transaction has its contents");
+                operations.add(new Request.WriteFile(step.name(), content, condition, true, false));
+            }
+        }
+        return new Request.Transaction(List.of(), operations, List.of());
+    }
+}

@@ -1,0 +1,5 @@
+/** The values in requests and replies about the earlier versions of files. */
+@NullMarked
+package api.history;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package io.lockservice.cell.history;
+
+import io.lockservice.api.Name;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Table;
+import io.lockservice.wire.Hash64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Which names keep a history, and how much. A rule stays if its directory is deleted, because that is when it is needed most. */
+public final class HistoryRules implements Table {
+    /** The maximum number of rules. All of them fit into one reply, even with the longest names. */
+    public static final int MOST = 2_000;
+
+    private final Map<Name, HistoryRule> rules = new HashMap<>();
+    private boolean hasBegun;
+    private long sum;
+    private long heapBytes;
+
+    /** Whether the cell has got its first rules. */
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    public void begin() {
+        hasBegun = true;
+    }
+
+    /** Instances change all the time, and an old znode would lack its ACL and its versions. */
+    public static boolean canKeep(Name name) {
+        return !name.isIn(Node.SERVICES) && !name.isIn(Name.ZNODES);
+    }
+
+    /** Adds or replaces a rule. */
+    public void put(HistoryRule rule) {
+        remove(rule.name());
+        rules.put(rule.name(), rule);
+        count(rule, 1);
+    }
+
+    void remove(Name name) {
+        HistoryRule gone = rules.remove(name);
+        if (gone != null) {
+            count(gone, -1);
+        }
+    }
+
+    private void count(HistoryRule rule, int sign) {
+        sum += sign * hash(rule);
+        heapBytes += sign * (80L + Heap.of(rule.name()));
+    }
+
+    /** Whether there is a rule of exactly this name. */
+    public boolean has(Name name) {
+        return rules.containsKey(name);
+    }
+
+    public int size() {
+        return rules.size();
+    }
+
+    /** The deepest rule at or above {@code name}, or null if there is none. */
+    public @Nullable HistoryRule ruleFor(Name name) {
+        for (Name at = canKeep(name) ? name : null; at != null; at = at.parent()) {
+            HistoryRule rule = rules.get(at);
+            if (rule != null) {
+                return rule;
+            }
+        }
+        return null;
+    }
+
+    /** How many earlier versions a name keeps. */
+    public int versionsFor(Name name) {
+        HistoryRule rule = ruleFor(name);
+        return rule == null ? 0 : rule.versions();
+    }
+
+    /** All rules, in name order. */
+    public List<HistoryRule> all() {
+        return rules.values().stream()
+                .sorted(Comparator.comparing(HistoryRule::name))
+                .toList();
+    }
+
+    /** Until the history begins, the digest is that of versions without one. */
+    @Override
+    public long sum() {
+        return hasBegun ? sum + 1 : 0;
+    }
+
+    @Override
+    public long recomputedSum() {
+        return hasBegun ? rules.values().stream().mapToLong(HistoryRules::hash).sum() + 1 : 0;
+    }
+
+    private static long hash(HistoryRule rule) {
+        return new Hash64()
+                .add("history")
+                .add(rule.name().path())
+                .add(rule.versions())
+                .add(rule.keepMs())
+                .value();
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
+    }
+}

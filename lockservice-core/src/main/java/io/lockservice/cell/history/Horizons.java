@@ -1,0 +1,165 @@
+package io.lockservice.cell.history;
+
+import io.lockservice.api.Name;
+import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.Namespace;
+import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Table;
+import io.lockservice.check.Check;
+import io.lockservice.request.Span;
+import io.lockservice.wire.Hash64;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far back the history is complete. A name without versions has not changed since its horizon. Without this table, a rollback could not
+ * tell such a name from a deleted file whose versions are gone. Only a node that exists has an entry, so the table cannot outgrow the nodes.
+ */
+public final class Horizons implements Table {
+    private final Namespace namespace;
+    private final TreeMap<Name, Horizon> entries = new TreeMap<>();
+    private long sum;
+    private long heapBytes;
+
+    /**
+     * What is not known below one node.
+     *
+     * @param began when the history began for all that is at and below the node
+     * @param lost the newest change that was forgotten, of a child or below a child that has gone
+     * @param lostName the name of that change
+     * @param lostAcl who could read that name then; null for everybody
+     */
+    public record Horizon(
+            Name node,
+            Mark began,
+            Mark lost,
+            Name lostName,
+            @Nullable String lostAcl) {
+        long hash() {
+            return new Hash64()
+                    .add(node.path())
+                    .add(began.revision())
+                    .add(began.timeMs())
+                    .add(lost.revision())
+                    .add(lost.timeMs())
+                    .add(lostName.path())
+                    .add(Objects.requireNonNullElse(lostAcl, "/"))
+                    .value();
+        }
+    }
+
+    Horizons(Namespace namespace) {
+        this.namespace = namespace;
+    }
+
+    /** Adds or replaces an entry. */
+    public void put(Horizon horizon) {
+        count(entries.put(horizon.node(), horizon), -1);
+        count(horizon, 1);
+    }
+
+    private void count(@Nullable Horizon horizon, int sign) {
+        if (horizon != null) {
+            sum += sign * horizon.hash();
+            heapBytes +=
+                    sign * (140L + Heap.of(horizon.node()) + Heap.of(horizon.lostName()) + Heap.of(horizon.lostAcl()));
+        }
+    }
+
+    private Horizon at(Name node) {
+        Horizon found = entries.get(node);
+        return found == null ? new Horizon(node, Mark.START, Mark.START, node, null) : found;
+    }
+
+    /** The history at and below {@code name} has no changes before {@code mark}. */
+    void begin(Name name, Mark mark) {
+        if (namespace.find(name) == null) {
+            lose(name, mark, null);
+        } else {
+            Horizon old = at(name);
+            put(new Horizon(name, old.began().max(mark), old.lost(), old.lostName(), old.lostAcl()));
+        }
+    }
+
+    /** The last change of {@code name}, which was at {@code mark}, is forgotten. */
+    void lose(Name name, Mark mark, @Nullable String readAcl) {
+        lose(name, mark, name, readAcl);
+    }
+
+    private void lose(Name place, Mark mark, Name name, @Nullable String readAcl) {
+        Name above = place;
+        do {
+            above = Check.present(above.parent(), "the root never changes or goes");
+        } while (namespace.find(above) == null);
+        Horizon old = at(above);
+        Mark lost = old.lost().max(mark);
+        put(
+                mark.revision() >= old.lost().revision()
+                        ? new Horizon(above, old.began(), lost, name, readAcl)
+                        : new Horizon(above, old.began(), lost, old.lostName(), old.lostAcl()));
+    }
+
+    /** Passes the entry of a node that has gone on to the nearest node above. */
+    void removed(Name name, @Nullable String readAcl) {
+        Horizon gone = entries.remove(name);
+        if (gone != null) {
+            count(gone, -1);
+            lose(name, gone.began(), name, readAcl);
+            lose(name, gone.lost(), gone.lostName(), gone.lostAcl());
+        }
+    }
+
+    /** When the history of {@code name} began. Entries above its {@code rule} are of other rules. */
+    Mark began(Name name, Name rule) {
+        Name above = name.parent();
+        Mark own = at(name).began();
+        return above == null || name.equals(rule) ? own : own.max(began(above, rule));
+    }
+
+    /** The newest change of a child of {@code directory} that may be forgotten. What was lost above it since its creation is of other names. */
+    Mark lostIn(@Nullable Name directory) {
+        if (directory == null) {
+            return Mark.START;
+        }
+        Node node = namespace.find(directory);
+        Mark above = lostIn(directory.parent());
+        Mark inherited = node == null
+                ? above
+                : above.min(new Mark(node.instance(), node.stamp().createdAt()));
+        return at(directory).lost().max(inherited);
+    }
+
+    /** The entries at and below a name. */
+    public Stream<Horizon> within(Name top) {
+        return Stream.concat(Stream.of(top), Span.below(top).within(entries.navigableKeySet()).stream())
+                .map(this::at);
+    }
+
+    /** The entries above a name, the nearest first. */
+    public Stream<Horizon> above(Name name) {
+        return Stream.iterate(name.parent(), Objects::nonNull, Name::parent).map(this::at);
+    }
+
+    /** All entries, in name order. */
+    public List<Horizon> all() {
+        return List.copyOf(entries.values());
+    }
+
+    @Override
+    public long sum() {
+        return sum;
+    }
+
+    @Override
+    public long recomputedSum() {
+        return entries.values().stream().mapToLong(Horizon::hash).sum();
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
+    }
+}

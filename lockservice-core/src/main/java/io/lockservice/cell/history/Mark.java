@@ -1,0 +1,26 @@
+package io.lockservice.cell.history;
+
+import io.lockservice.api.history.Moment;
+
+/** When a change happened: its revision, and its time in milliseconds since 1970, or 0 if that is unknown. */
+public record Mark(long revision, long timeMs) {
+    /** Before all changes. */
+    public static final Mark START = new Mark(0, 0);
+
+    /** After all moments. */
+    static final Mark NEVER = new Mark(Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /** Whether the change had not happened yet at {@code moment}. */
+    public boolean isAfter(Moment moment) {
+        return (moment.isTime() ? timeMs : revision) > moment.value();
+    }
+
+    /** Takes each field by itself, because a restore raises the revisions of nodes but not their times. */
+    Mark min(Mark other) {
+        return new Mark(Math.min(revision, other.revision), Math.min(timeMs, other.timeMs));
+    }
+
+    Mark max(Mark other) {
+        return new Mark(Math.max(revision, other.revision), Math.max(timeMs, other.timeMs));
+    }
+}

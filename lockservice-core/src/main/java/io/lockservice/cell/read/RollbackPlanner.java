@@ -1,0 +1,249 @@
+package io.lockservice.cell.read;
+
+import io.lockservice.api.Condition;
+import io.lockservice.api.Name;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.codec.ReplySize;
+import io.lockservice.api.history.RollbackStep;
+import io.lockservice.api.history.RollbackStep.Action;
+import io.lockservice.cell.acl.Rights;
+import io.lockservice.cell.history.History;
+import io.lockservice.cell.history.Horizons.Horizon;
+import io.lockservice.cell.history.Version;
+import io.lockservice.cell.state.State;
+import io.lockservice.cell.table.Acl;
+import io.lockservice.cell.table.Node;
+import io.lockservice.check.Check;
+import io.lockservice.request.Right;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the writes that give a file or a tree the contents of a past moment. It looks only at the names that have versions. */
+final class RollbackPlanner {
+    /** How many names with a history one plan looks at, so that its step is short. */
+    private static final int MOST_NAMES = 50_000;
+
+    private static final int MOST_LISTED = 1_000;
+    private static final int MOST_IN_A_TRANSACTION = 500;
+
+    private final State state;
+    private final History history;
+    private final Rights rights;
+    private final HistoryReads reads;
+    private final Request.PlanRollback request;
+    private final String principal;
+
+    /** Children come before their parents. */
+    private final List<RollbackStep> deletions = new ArrayList<>();
+
+    /** Parents come before their children. */
+    private final ArrayDeque<RollbackStep> writes = new ArrayDeque<>();
+
+    private final List<RollbackStep> kept = new ArrayList<>();
+
+    /** How many children of each directory are deleted. Only looked up, never iterated. */
+    private final Map<Name, Integer> deletedChildren = new HashMap<>();
+
+    RollbackPlanner(State state, Rights rights, Request.PlanRollback request, String principal) {
+        this.state = state;
+        this.history = state.history();
+        this.rights = rights;
+        this.reads = new HistoryReads(state, rights, principal);
+        this.request = request;
+        this.principal = principal;
+    }
+
+    /** The caller's right to read the top has been checked. */
+    Reply plan() {
+        Name top = request.name();
+        Problem problem = reads.inFuture(request.to());
+        List<Name> names = new ArrayList<>();
+        for (Name name : history.versions().namesBelow(top).descendingSet()) {
+            if (names.size() == MOST_NAMES) {
+                return new Reply.Failed(tooLarge());
+            }
+            names.add(name);
+        }
+        names.add(top);
+        if (problem == null) {
+            problem = incomplete(top, names.size() > 1);
+        }
+        for (int i = 0; problem == null && i < names.size(); i++) {
+            problem = plan(names.get(i));
+        }
+        return problem == null ? divided() : new Reply.Failed(problem);
+    }
+
+    /** Why the names with versions may not be all that have changed; null if they are. */
+    private @Nullable Problem incomplete(Name top, boolean hasNamesBelow) {
+        Node node = state.namespace().find(top);
+        Version then = history.at(top, request.to());
+        if (node == null && !hasNamesBelow && history.versions().of(top).isEmpty()) {
+            return new Problem(
+                    ProblemCode.NO_SUCH_NODE, "there is no node '" + top + "', and it has no history; check the name");
+        } else if (!hasNamesBelow
+                && (node == null || !node.isDirectory())
+                && (then == null || then.kind() != NodeKind.DIRECTORY)) {
+            return null;
+        }
+        List<Horizon> within =
+                history.horizons().within(top).limit(MOST_NAMES + 1).toList();
+        if (within.size() > MOST_NAMES) {
+            return tooLarge();
+        }
+        for (Horizon each : within) {
+            if (each.began().isAfter(request.to())) {
+                return gone(each.node(), null);
+            } else if (each.lost().isAfter(request.to())) {
+                return gone(each.lostName(), each.lostAcl());
+            }
+        }
+        if (!history.completeIn(top).isAfter(request.to())) {
+            return null;
+        }
+        return history.horizons()
+                .above(top)
+                .filter(each -> top.isAbove(each.lostName()) && each.lost().isAfter(request.to()))
+                .map(each -> gone(each.lostName(), each.lostAcl()))
+                .findFirst()
+                .orElseGet(() -> reads.gone(top));
+    }
+
+    private Problem tooLarge() {
+        return new Problem(
+                ProblemCode.CANNOT_ROLL_BACK,
+                "more than " + MOST_NAMES + " names below '" + request.name()
+                        + "' have a history; roll back the directories in it one by one");
+    }
+
+    private Problem gone(Name name, @Nullable String readAcl) {
+        return rights.maySee(name, readAcl, principal) ? reads.gone(name) : hidden();
+    }
+
+    private Problem hidden() {
+        return new Problem(
+                ProblemCode.PERMISSION_DENIED,
+                "'" + principal + "' may not read all versions that the rollback of '" + request.name()
+                        + "' needs; ask an operator");
+    }
+
+    /** Adds the steps for one name. Returns why that is not possible, or null. */
+    private @Nullable Problem plan(Name name) {
+        Version now = history.current(name);
+        if (!now.since().isAfter(request.to())
+                || (!name.equals(request.name()) && history.rules().versionsFor(name) == 0)) {
+            return null;
+        }
+        Version then = history.at(name, request.to());
+        Long base = request.unchangedSince();
+        boolean isNewer = base != null && now.since().revision() > base;
+        if (!reads.maySee(name, now) || (then != null && !reads.maySee(name, then))) {
+            return hidden();
+        } else if (then == null) {
+            // The write of an earlier part can have pushed out the version that it has brought back.
+            return isNewer && request.isResumed() ? null : reads.gone(name);
+        } else if (then.isSameAs(now)) {
+            return null;
+        } else if (isNewer && !(request.isResumed() && now.kind() == null)) {
+            return new Problem(
+                    ProblemCode.GENERATION_MISMATCH,
+                    "'" + name + "' was changed in revision " + now.since().revision() + ", after " + base
+                            + "; look at its history, then try again");
+        }
+        Problem denied = rights.denied(name, Right.WRITE, principal);
+        return denied == null ? replace(name, now, then) : denied;
+    }
+
+    private @Nullable Problem replace(Name name, Version now, Version then) {
+        Node node = state.namespace().find(name);
+        boolean isUpdate = now.kind() == then.kind();
+        if (node != null && !isUpdate && !makeRoom(node, then)) {
+            return then.kind() == null
+                    ? null
+                    : new Problem(
+                            ProblemCode.CANNOT_ROLL_BACK,
+                            "'" + name
+                                    + "' cannot come back, because an ephemeral node, a lock or a directory with other nodes has its name; delete that first");
+        } else if (then.kind() == null) {
+            return null;
+        } else if (isUpdate ? wouldPublish(then.acl(), now.acl()) : wouldLose(then.acl(), state.inheritedAcl(name))) {
+            return new Problem(
+                    ProblemCode.CANNOT_ROLL_BACK,
+                    "'" + name + "' had ACLs that it would not have now, and a rollback sets none; "
+                            + (isUpdate ? "" : "create it empty, ") + "give it its ACLs, then try again");
+        }
+        writes.addFirst(new RollbackStep(
+                name,
+                isUpdate ? Action.UPDATE : Action.CREATE,
+                then.kind(),
+                then.since().revision(),
+                node != null && isUpdate ? versionOf(node) : null,
+                then.kind() == NodeKind.FILE ? then.content() : null));
+        return null;
+    }
+
+    /** Plans the deletion of a node that was not there then. Returns whether its name will be free. */
+    private boolean makeRoom(Node node, Version then) {
+        if (node.ephemeral()) {
+            return node.stay() == Node.Stay.FOR_LOCKS && then.kind() == NodeKind.DIRECTORY;
+        }
+        boolean stays = node.lock().isInUse() || node.childCount() > deletedChildren.getOrDefault(node.name(), 0);
+        RollbackStep step = new RollbackStep(
+                node.name(), stays ? Action.KEEP : Action.DELETE, node.kind(), 0, versionOf(node), null);
+        (stays ? kept : deletions).add(step);
+        if (!stays) {
+            deletedChildren.merge(Check.present(node.name().parent(), "the root never changes"), 1, Integer::sum);
+        }
+        return !stays;
+    }
+
+    private static Condition.Version versionOf(Node node) {
+        return new Condition.Version(node.instance(), node.contentGeneration());
+    }
+
+    /** Whether a content that an ACL has protected would come into a file that everybody may read. */
+    private static boolean wouldPublish(Acl then, Acl now) {
+        return then.read() != null && now.read() == null;
+    }
+
+    private static boolean wouldLose(Acl then, Acl inherited) {
+        return Stream.of(Right.values())
+                .anyMatch(right -> then.of(right) != null && !then.of(right).equals(inherited.of(right)));
+    }
+
+    /** Divides the steps into transactions. Only the first one gets its contents. */
+    private Reply divided() {
+        List<RollbackStep> all = new ArrayList<>(deletions);
+        all.addAll(writes);
+        List<RollbackStep> listed = new ArrayList<>();
+        int transactions = 0;
+        int inFirst = 0;
+        int steps = 0;
+        long bytes = 0;
+        for (RollbackStep step : all) {
+            long size = ReplySize.of(step);
+            if (transactions == 0 || steps == MOST_IN_A_TRANSACTION || bytes + size > ReplySize.PAGE_BYTES) {
+                transactions++;
+                steps = 0;
+                bytes = 0;
+            }
+            steps++;
+            bytes += size;
+            inFirst += transactions == 1 ? 1 : 0;
+            if (listed.size() < MOST_LISTED) {
+                listed.add(transactions == 1 ? step : step.withoutContent());
+            }
+        }
+        kept.stream().limit(MOST_LISTED - listed.size()).forEach(listed::add);
+        return new Reply.RollbackPlan(List.copyOf(listed), inFirst, all.size(), transactions);
+    }
+}
