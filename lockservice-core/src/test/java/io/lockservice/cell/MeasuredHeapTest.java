@@ -14,11 +14,16 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.history.HistoryRules;
+import io.lockservice.cell.history.Horizons;
+import io.lockservice.cell.history.PastVersions;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.repeat.RequestOutcomes;
@@ -33,6 +38,7 @@ import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.OpenHandles;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Version;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.util.ArrayList;
@@ -70,6 +76,24 @@ final class MeasuredHeapTest {
             String acl = WIDE + "a".repeat(240) + n;
             cell.call(ClientCall.of(new Request.CloseCell()));
             cell.call(ClientCall.of(new Request.SetAclRule(new NamedAcls(TestCell.name(acl + "*"), acl, acl, acl))));
+        }),
+        VERSIONS(PastVersions.class, (cell, n) -> {
+            cell.beginHistory();
+            cell.write("config/file-" + n / 20, n % 20);
+        }),
+        DELETED_FILES(PastVersions.class, (cell, n) -> {
+            cell.beginHistory();
+            cell.write("config/" + longName(n), 100);
+            cell.call(ClientCall.of(
+                    new Request.DeleteNode(TestCell.name("config/" + longName(n)), false, Condition.NONE)));
+        }),
+        HISTORY_RULES(HistoryRules.class, (cell, n) -> {
+            cell.write(longName(n), 0);
+            cell.call(ClientCall.of(new Request.SetHistoryRule(new HistoryRule(TestCell.name(longName(n)), 0, 0))));
+        }),
+        HORIZONS(Horizons.class, (cell, n) -> {
+            cell.write(longName(n), 0);
+            cell.call(ClientCall.of(new Request.SetHistoryRule(new HistoryRule(TestCell.name(longName(n)), 1, 0))));
         }),
         HOLDS_WITH_NOTES(
                 Namespace.class, (cell, n) -> cell.acquire(cell.session(0), longName(n), LockMode.EXCLUSIVE, 0)),
@@ -166,6 +190,11 @@ final class MeasuredHeapTest {
             calls++;
             apply(new Command.Client(
                     Feature.OWNERS.rules(), 0, new RequestId(1, 1, calls, isAnswering ? calls : 0), call));
+        }
+
+        void beginHistory() {
+            apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
+            apply(new Command.SetTime(1));
         }
 
         String session(int n) {

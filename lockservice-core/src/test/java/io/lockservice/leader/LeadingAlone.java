@@ -290,6 +290,11 @@ final class LeadingAlone {
         }
 
         @Override
+        public long wallMs() {
+            return nowMs;
+        }
+
+        @Override
         public boolean propose(Command command) {
             if (command instanceof Command.Invalidate) {
                 largestCommandBytes = Math.max(largestCommandBytes, CommandCodec.encode(command).length);
