@@ -35,6 +35,8 @@ import io.lockservice.server.http.resource.cell.CellResource;
 import io.lockservice.server.http.resource.cell.CheckpointDownload;
 import io.lockservice.server.http.resource.cell.MemberList;
 import io.lockservice.server.http.resource.event.EventsResource;
+import io.lockservice.server.http.resource.history.HistoryResource;
+import io.lockservice.server.http.resource.history.RollbackResource;
 import io.lockservice.server.http.resource.lock.HandlesResource;
 import io.lockservice.server.http.resource.lock.LocksResource;
 import io.lockservice.server.http.resource.lock.SequencersResource;
@@ -122,6 +124,12 @@ final class Routes {
                 new Route(GET, "/v1/locks", locks::list, QUERY),
                 new Route(GET, "/v1/channel", channel::open, HANDSHAKE, OWN_CONNECTION, ANY_TYPE, NO_HEAD),
                 new Route(GET, "/v1/whoami", new WhoamiResource(server.replica())::show, QUERY),
+                new Route(GET, "/v1/history/{name}", HistoryResource::list, QUERY),
+                new Route(DELETE, "/v1/history/{name}", HistoryResource::erase, URGENT),
+                new Route(GET, "/v1/history-rules", HistoryResource::listRules, QUERY),
+                new Route(PUT, "/v1/history-rules/{name}", HistoryResource::setRule),
+                new Route(DELETE, "/v1/history-rules/{name}", HistoryResource::removeRule, URGENT),
+                new Route(POST, "/v1/rollback/{name}", RollbackResource::rollBack),
                 new Route(GET, "/v1/acls/{name}", AclsResource::show, QUERY),
                 new Route(PUT, "/v1/acls/{name}", AclsResource::set, QUERY),
                 new Route(GET, "/v1/acl-rules", AclRulesResource::list),

@@ -210,6 +210,11 @@ public final class Exchange {
         return headers().reason();
     }
 
+    /** Whether the request can be a retry of one that the cell has executed. */
+    public boolean hasIdempotencyKey() {
+        return headers().idempotencyKey() != null;
+    }
+
     /** The session of the request, which it may lack. */
     public RequestSession session() {
         if (session == null) {
@@ -318,7 +323,14 @@ public final class Exchange {
     /** Same as {@link #read}, but runs {@code tooLarge} if the result does not fit into a reply. */
     public <R extends Reply> void read(
             Request.Read what, long maxStaleMs, Class<R> kind, BiConsumer<Answer, R> next, Runnable tooLarge) {
-        call(what, maxStaleMs, answer -> next.accept(answer, kind.cast(answer.reply())), tooLarge);
+        ask(what, maxStaleMs, answer -> {
+            if (answer.reply() instanceof Reply.Failed failed
+                    && failed.problem().code() == ProblemCode.CONTENT_TOO_LARGE) {
+                tooLarge.run();
+            } else {
+                answered(what, answer, found -> next.accept(found, kind.cast(found.reply())));
+            }
+        });
     }
 
     /** Runs {@code next} once this replica has applied {@code revision}, or after {@code mostMs} if it lags. */
@@ -351,11 +363,21 @@ public final class Exchange {
         call(what, Input.Called.LINEARIZABLE, next);
     }
 
-    private void call(Request what, long maxStaleMs, Consumer<Answer> next) {
-        call(what, maxStaleMs, next, null);
+    /** Sends a read or a command. {@code next} also gets a refusal, which it may pass to {@link #fail(Answer, Problem)}. */
+    public void attempt(Request what, Consumer<Answer> next) {
+        ask(what, Input.Called.LINEARIZABLE, answer -> {
+            if (answer.reply() instanceof Reply.Failed) {
+                rememberRefused(what);
+            }
+            next.accept(answer);
+        });
     }
 
-    private void call(Request what, long maxStaleMs, Consumer<Answer> next, @Nullable Runnable tooLarge) {
+    private void call(Request what, long maxStaleMs, Consumer<Answer> next) {
+        ask(what, maxStaleMs, answer -> answered(what, answer, next));
+    }
+
+    private void ask(Request what, long maxStaleMs, Consumer<Answer> next) {
         if (transport.isOver()) {
             // The client no longer waits for a reply.
             return;
@@ -382,9 +404,7 @@ public final class Exchange {
         long askedNanos = System.nanoTime();
         Runnable gone = caller().call(call, from.reason(), transport.line(), from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
-            boolean isTooLarge = answer.reply() instanceof Reply.Failed failed
-                    && failed.problem().code() == ProblemCode.CONTENT_TOO_LARGE;
-            onEventLoop(isTooLarge && tooLarge != null ? tooLarge : () -> deliver(what, writes, answer, next));
+            onEventLoop(() -> deliver(writes, answer, next));
         });
         if (transport.isOver()) {
             return;
@@ -410,13 +430,13 @@ public final class Exchange {
      * A caller whose credentials have just ended still learns the outcome of a write: to hide it would not undo it, and could leave a lock
      * of which nobody knows.
      */
-    private void deliver(Request what, boolean writes, Answer answer, Consumer<Answer> next) {
+    private void deliver(boolean writes, Answer answer, Consumer<Answer> next) {
         boolean isOutcome = writes && !(answer.reply() instanceof Reply.Queued);
         if (!isOutcome && !caller().hasValidCredentials()) {
             waiting().credentialsEnded();
             return;
         }
-        answered(what, answer, next);
+        next.accept(answer);
     }
 
     InFlightRequest waiting() {
@@ -623,7 +643,7 @@ public final class Exchange {
         caller().refused(problem, request, asked, trace());
     }
 
-    /** The replica has refused a read whose problem the resource may pass on. */
+    /** The replica has refused a request whose problem the resource may pass on. */
     void rememberRefused(Request request) {
         refused = request;
     }

@@ -6,7 +6,7 @@ import java.time.LocalDate;
  * Times in the form {@code 2027-01-31T08:05:00.250Z}. All have the same length, so they sort as text. Most replies have two of them, and
  * the general formatter of the JDK would take longer than the rest of such a reply.
  */
-final class Rfc3339 {
+public final class Rfc3339 {
     private static final String FORM = "0000-00-00T00:00:00.000Z";
     private static final long DAY_MS = 86_400_000;
     private static final long LAST_MS = 253_402_300_799_999L;
@@ -14,7 +14,7 @@ final class Rfc3339 {
     private Rfc3339() {}
 
     /** The text for milliseconds since 1970. Times beyond the years 1970 to 9999 become the nearest time within them. */
-    static String format(long sinceMs) {
+    public static String format(long sinceMs) {
         long ms = Math.min(Math.max(0, sinceMs), LAST_MS);
         LocalDate date = LocalDate.ofEpochDay(ms / DAY_MS);
         int ofDay = (int) (ms % DAY_MS);

@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The position of the next page in a list: the last key of the previous page, in base64url. Opaque to clients. */
@@ -31,6 +33,24 @@ public final class Cursor {
                     .toString();
         } catch (IllegalArgumentException | CharacterCodingException e) {
             throw notACursor();
+        }
+    }
+
+    /** A position that is a revision and one more number. */
+    public record Pair(long revision, int number) {
+        private static final Pattern FORM = Pattern.compile("([0-9]{1,18})\\.([0-9]{1,10})");
+
+        /** Throws a bad request if {@code cursor} is not valid. */
+        public static Pair decode(String cursor) {
+            Matcher numbers = FORM.matcher(Cursor.decode(cursor));
+            if (!numbers.matches() || Long.parseLong(numbers.group(2)) > Integer.MAX_VALUE) {
+                throw notACursor();
+            }
+            return new Pair(Long.parseLong(numbers.group(1)), Integer.parseInt(numbers.group(2)));
+        }
+
+        public String encode() {
+            return Cursor.encode(revision + "." + number);
         }
     }
 

@@ -81,10 +81,10 @@ public final class Preconditions {
     /** Refuses both headers on a request that would ignore them. */
     public void refuse() {
         if (ifMatch != null) {
-            throw bad(IF_MATCH, "If-Match is for files, and for the deletion of nodes");
+            throw bad(IF_MATCH, "If-Match is for files as they are now, and for the deletion of nodes");
         }
         if (ifNoneMatch != null) {
-            throw bad(IF_NONE_MATCH, "If-None-Match is for files");
+            throw bad(IF_NONE_MATCH, "If-None-Match is for files as they are now");
         }
     }
 

@@ -36,6 +36,8 @@ tags:
     description: A handle is a node that a session has opened.
   - name: transactions
     description: Several operations in one step.
+  - name: history
+    description: The earlier versions of files, and the way back to them.
   - name: events
     description: Changes, as they happen.
   - name: services
@@ -420,7 +422,16 @@ paths:
       operationId: readFile
       tags: [files]
       summary: Read a file
+      description: With `revision` or `time` the reply is the file as it was then. Such a read takes no handle, cache or entity tag.
       parameters:
+        - name: revision
+          in: query
+          description: reads the file as it was just after this revision
+          schema: {type: integer, format: int64, minimum: 0}
+        - name: time
+          in: query
+          description: reads the file as it was at this time
+          schema: {type: string, format: date-time}
         - $ref: '#/components/parameters/Cache'
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
@@ -436,6 +447,12 @@ paths:
         '200':
           description: The content.
           headers:
+            Lockservice-Version-Revision:
+              description: 'with `revision` or `time`: the revision that wrote this content'
+              schema: {type: integer, format: int64}
+            Lockservice-Version-Time:
+              description: 'with `revision` or `time`: when that was, if the cell knows'
+              schema: {type: string, format: date-time}
             ETag: {$ref: '#/components/headers/ETag'}
             Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
@@ -454,7 +471,8 @@ paths:
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
-        '409': {$ref: '#/components/responses/Problem', description: '`not-a-file`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`not-a-file` or `replica-too-old`'}
+        '410': {$ref: '#/components/responses/Problem', description: '`version-gone`'}
         '412': {$ref: '#/components/responses/Problem', description: '`generation-mismatch`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}
@@ -777,6 +795,180 @@ paths:
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/history-rules/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: a directory or a file
+        schema: {type: string}
+        example: /ls/local/app
+      - $ref: '#/components/parameters/Timeout'
+    put:
+      operationId: setHistoryRule
+      tags: [history]
+      summary: Set how many earlier versions the files at and below a name keep
+      description: >-
+        For operators, and for the principals that the node's ACL for change names. The deepest rule wins. A new rule needs its node,
+        but stays if that is deleted.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/HistoryRuleRequest'}
+            example: {versions: 50, keepMs: 2592000000}
+      responses:
+        '200':
+          description: The rule is set.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/HistoryRule'}}}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      operationId: removeHistoryRule
+      tags: [history]
+      summary: Remove a rule, so that the one above it counts
+      description: For those who may set the rule.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '204':
+          description: The rule is removed.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        '404': {$ref: '#/components/responses/Problem', description: '`not-found`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/history-rules:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: listHistoryRules
+      tags: [history]
+      summary: List the rules for the names that you may read
+      parameters:
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: The rules, ordered by name.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/HistoryRules'}}}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/history/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: a file or a directory, which may have been deleted
+        schema: {type: string}
+        example: /ls/local/app/config
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: listVersions
+      tags: [history]
+      summary: List the versions of a file, or the changes at and below a directory
+      description: The list has a version only if you may read its name now, and its ACL let you read it then.
+      parameters:
+        - name: deleted
+          in: query
+          description: lists only the deletions of files that are still missing
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: A page, the newest first. It may be short or empty although more follow.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/VersionPage'}}}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      operationId: eraseHistory
+      tags: [history]
+      summary: Drop all earlier versions of a file
+      description: For operators, and for the principals that the file's ACL for change names. The present content stays.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '204':
+          description: The versions are dropped.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`not-a-file` or `replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/rollback/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: a file or a directory, which may have been deleted
+        schema: {type: string}
+        example: /ls/local/app/config
+      - $ref: '#/components/parameters/Timeout'
+    post:
+      operationId: rollBack
+      tags: [history]
+      summary: Give a file, or all that is at and below a directory, the contents of a past moment
+      description: >-
+        A request does one transaction of up to 500 changes and 1 MiB, with your rights. If more are needed, it changes nothing
+        unless `inParts` is true. A request that changes nothing keeps no result under its idempotency key.
+      parameters:
+        - $ref: '#/components/parameters/Session'
+        - $ref: '#/components/parameters/Sequencer'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RollbackRequest'}
+            example: {revision: 9, dryRun: true}
+      responses:
+        '200':
+          description: What was done or, in a dry run, what would be.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Rollback'}}}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`cannot-roll-back` or `replica-too-old`'}
+        '410': {$ref: '#/components/responses/Problem', description: '`version-gone`'}
+        '412': {$ref: '#/components/responses/Problem', description: '`generation-mismatch`: a node was changed after `unchangedSince`, or during the rollback'}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/handles:
@@ -1945,6 +2137,34 @@ components:
         read: {type: [string, 'null'], maxLength: 255}
         write: {type: [string, 'null'], maxLength: 255}
         change: {type: [string, 'null'], maxLength: 255}
+    HistoryRuleRequest:
+      type: object
+      additionalProperties: false
+      required: [versions]
+      properties:
+        versions: {type: integer, minimum: 0, maximum: 1000, description: how many earlier versions each file keeps}
+        keepMs:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 3153600000000
+          default: 0
+          description: how long a version stays after it was replaced; 0 for no limit
+    RollbackRequest:
+      type: object
+      additionalProperties: false
+      description: It needs either `revision` or `time`.
+      properties:
+        revision: {type: integer, format: int64, minimum: 0, description: goes back to just after this revision}
+        time: {type: string, format: date-time, description: goes back to this time}
+        dryRun: {type: boolean, default: false, description: only lists the changes}
+        unchangedSince:
+          type: integer
+          format: int64
+          minimum: 0
+          description: refuses to undo a change after this revision. Send the `revision` of the dry run
+        inParts: {type: boolean, default: false, description: allows a rollback that needs several requests and so is not atomic}
+        after: {type: string, description: 'with `inParts`: the `next` of the part before'}
     HandleRequest:
       type: object
       additionalProperties: false
@@ -2458,6 +2678,62 @@ components:
       properties:
         granted: {type: boolean}
         acl: {type: [string, 'null'], description: the ACL that decides; null if there is none or the caller may not know it}
+    HistoryRule:
+      type: object
+      required: [name, versions, keepMs]
+      properties:
+        name: {type: string}
+        versions: {type: integer}
+        keepMs: {type: integer, format: int64, description: 0 for no limit}
+    HistoryRules:
+      type: object
+      required: [rules]
+      properties:
+        rules: {type: array, items: {$ref: '#/components/schemas/HistoryRule'}}
+    VersionPage:
+      type: object
+      required: [rule, versions, next]
+      properties:
+        rule:
+          description: the rule that counts for the name
+          oneOf: [{$ref: '#/components/schemas/HistoryRule'}, {type: 'null'}]
+        versions: {type: array, items: {$ref: '#/components/schemas/Version'}}
+        next: {type: [string, 'null'], description: 'if there may be more: send it as `after` to get the next page'}
+    Version:
+      type: object
+      description: a version of a node, with the change that has made it
+      required: [name, change, kind, revision, time, principal, length, checksum, current, hasPrevious]
+      properties:
+        name: {type: string}
+        change: {type: string, enum: [created, written, deleted], description: the oldest version that is kept counts as written}
+        kind: {type: string, enum: [file, directory]}
+        revision: {type: integer, format: int64}
+        time: {type: [string, 'null'], format: date-time}
+        principal: {type: [string, 'null'], description: who has made the change; null if unknown}
+        length: {type: integer, format: int64}
+        checksum: {type: string}
+        current: {type: boolean, description: whether this is the newest version of its name}
+        hasPrevious: {type: boolean, description: whether you can read what the name held before. That is at `revision` minus 1}
+    Rollback:
+      type: object
+      required: [changes, count, transactions, revision, next]
+      properties:
+        changes: {type: array, items: {$ref: '#/components/schemas/RollbackChange'}, description: a dry run lists up to 1000}
+        count: {type: integer, description: 'the changes without `keep`: those of this request, or all in a dry run'}
+        transactions: {type: integer, description: 'those of this request, or all in a dry run'}
+        revision: {type: integer, format: int64, description: 'that of the write, or that of the cell if there was none'}
+        next: {type: [string, 'null'], description: 'with `inParts`, if there may be more to do: send it as `after` with a new idempotency key'}
+    RollbackChange:
+      type: object
+      required: [name, action, kind]
+      properties:
+        name: {type: string}
+        action:
+          type: string
+          enum: [create, update, delete, keep]
+          description: '`keep`: the node did not exist then, but its lock is in use, or it has children that stay'
+        kind: {type: string, enum: [file, directory]}
+        revision: {type: integer, format: int64, description: 'in a dry run: that of the version that comes back'}
     OpenedHandle:
       type: object
       required: [handle, created, stat]
@@ -2867,6 +3143,7 @@ components:
         - not-empty
         - not-a-file
         - not-a-directory
+        - cannot-roll-back
         - change-in-progress
         - replica-exists
         - replica-unavailable
@@ -2874,6 +3151,7 @@ components:
         - quorum-at-risk
         - session-expired
         - compacted
+        - version-gone
         - upgrade-required
         - generation-mismatch
         - sequencer-invalid

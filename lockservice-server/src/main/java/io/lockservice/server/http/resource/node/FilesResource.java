@@ -8,11 +8,14 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.history.Moment;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.server.http.json.Rfc3339;
 import io.lockservice.server.http.request.EntityTag;
 import io.lockservice.server.http.request.Preconditions;
 import io.lockservice.server.http.request.Query;
+import io.lockservice.server.http.resource.history.Moments;
 import io.vertx.core.buffer.Buffer;
 
 /** {@code /v1/files}: reads and writes whole files, with entity tags. */
@@ -23,7 +26,13 @@ public final class FilesResource {
 
     public static void read(Exchange exchange) {
         exchange.requireAccept(BYTES);
-        Query query = exchange.queryOfNode();
+        Query query = exchange.query();
+        Moment moment = Moments.of(query);
+        if (moment != null) {
+            readVersion(exchange, moment, query.finishWithMaxStaleMs());
+            return;
+        }
+        exchange.session().through(query);
         long maxStaleMs = query.maxStaleMs();
         exchange.session().cacheable(query, maxStaleMs);
         query.finish();
@@ -31,6 +40,22 @@ public final class FilesResource {
         Preconditions preconditions = exchange.preconditions().checked();
         exchange.read(
                 read, maxStaleMs, Reply.Node.class, (answer, file) -> found(exchange, preconditions, answer, file));
+    }
+
+    /** An earlier content has no entity tag, so that nobody takes it for the base of a conditional write. */
+    private static void readVersion(Exchange exchange, Moment moment, long maxStaleMs) {
+        exchange.preconditions().refuse();
+        Request.Read read = new Request.ReadVersion(exchange.name(), moment);
+        exchange.read(read, maxStaleMs, Reply.OldFile.class, (answer, file) -> {
+            exchange.header(
+                    "Lockservice-Version-Revision", Long.toString(file.version().revision()));
+            if (file.version().timeMs() != 0) {
+                exchange.header(
+                        "Lockservice-Version-Time",
+                        Rfc3339.format(file.version().timeMs()));
+            }
+            exchange.send(200, answer, BYTES, Buffer.buffer(file.content().bytes()));
+        });
     }
 
     private static void found(Exchange exchange, Preconditions preconditions, Answer answer, Reply.Node file) {

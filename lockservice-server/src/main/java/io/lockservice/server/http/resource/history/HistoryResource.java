@@ -1,0 +1,105 @@
+package io.lockservice.server.http.resource.history;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.event.EventPosition;
+import io.lockservice.api.history.FileVersion;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.request.Cursor;
+import io.lockservice.server.http.request.Query;
+import io.lockservice.server.http.resource.Replies;
+import java.io.IOException;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/history} lists and erases versions. {@code /v1/history-rules} says how many the cell keeps. */
+public final class HistoryResource {
+    /** A hundred years. */
+    private static final long MAX_KEEP_MS = 36_500 * Query.MAX_DURATION_MS;
+
+    private HistoryResource() {}
+
+    public static void list(Exchange exchange) {
+        Query query = exchange.query();
+        boolean deleted = query.flag("deleted");
+        int limit = query.limit();
+        String after = query.text("after");
+        long maxStaleMs = query.finishWithMaxStaleMs();
+        Request.Read request = new Request.ListVersions(exchange.name(), deleted, limit, position(after));
+        Replies.read(exchange, request, maxStaleMs, Reply.Versions.class, (json, page) -> {
+            if (page.rule() == null) {
+                json.writeNullField("rule");
+            } else {
+                json.writeObjectFieldStart("rule");
+                rule(json, page.rule());
+                json.writeEndObject();
+            }
+            JsonText.objects(json, "versions", page.versions(), HistoryResource::version);
+            EventPosition next = page.next();
+            json.writeStringField(
+                    "next", next == null ? null : new Cursor.Pair(next.revision(), next.index()).encode());
+        });
+    }
+
+    private static @Nullable EventPosition position(@Nullable String after) {
+        if (after == null || after.isEmpty()) {
+            return null;
+        }
+        Cursor.Pair pair = Cursor.Pair.decode(after);
+        return new EventPosition(pair.revision(), pair.number());
+    }
+
+    private static void version(JsonGenerator json, FileVersion version) throws IOException {
+        json.writeStringField("name", version.name().path());
+        json.writeStringField("change", version.change().label());
+        json.writeStringField("kind", version.kind().label());
+        json.writeNumberField("revision", version.revision());
+        JsonText.time(json, "time", version.timeMs());
+        json.writeStringField("principal", version.principal());
+        json.writeNumberField("length", version.length());
+        json.writeStringField("checksum", HexFormat.of().toHexDigits(version.checksum()));
+        json.writeBooleanField("current", version.isCurrent());
+        json.writeBooleanField("hasPrevious", version.hasPrevious());
+    }
+
+    public static void erase(Exchange exchange) {
+        Replies.command(exchange, new Request.EraseHistory(exchange.name()));
+    }
+
+    public static void listRules(Exchange exchange) {
+        Replies.read(
+                exchange,
+                new Request.ListHistoryRules(),
+                exchange.query().finishWithMaxStaleMs(),
+                Reply.HistoryRules.class,
+                (json, all) -> JsonText.objects(json, "rules", all.rules(), HistoryResource::rule));
+    }
+
+    public static void setRule(Exchange exchange) {
+        Name name = exchange.name();
+        exchange.withRequiredJson(fields -> {
+            Long versions = fields.optionalNumber("versions", 0, HistoryRule.MAX_VERSIONS);
+            long keepMs = fields.number("keepMs", 0, 0, MAX_KEEP_MS);
+            fields.finish();
+            if (versions == null) {
+                throw fields.refusal("versions", "versions is missing; say how many to keep, or 0 for none");
+            }
+            HistoryRule rule = new HistoryRule(name, versions.intValue(), keepMs);
+            Replies.command(exchange, new Request.SetHistoryRule(rule), Reply.class, (json, done) -> rule(json, rule));
+        });
+    }
+
+    public static void removeRule(Exchange exchange) {
+        Replies.command(exchange, new Request.RemoveHistoryRule(exchange.name()));
+    }
+
+    private static void rule(JsonGenerator json, HistoryRule rule) throws IOException {
+        json.writeStringField("name", rule.name().path());
+        json.writeNumberField("versions", rule.versions());
+        json.writeNumberField("keepMs", rule.keepMs());
+    }
+}
