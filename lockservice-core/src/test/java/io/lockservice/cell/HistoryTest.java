@@ -13,6 +13,7 @@ import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Condition;
@@ -29,6 +30,7 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.wire.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -244,6 +246,19 @@ final class HistoryTest {
 
         assertFailed(ProblemCode.VERSION_GONE, teams.ask(OPERATOR, at("config/a/db", password)));
         assertEquals(List.of("db written by a"), changes(A, "config/a/db"));
+    }
+
+    @Test
+    void theDeepestRuleAboveANameCountsWhateverSortsBetweenThem() {
+        for (String directory : List.of("a", "a-b", "a/b", "a/b/c", "ab")) {
+            put(OPERATOR, directory + "/file", "");
+            teams.may(OPERATOR, keep(directory, 1));
+        }
+
+        Map.of("a/a", "a", "a/b-c", "a", "a/c/d", "a", "a/b/d", "a/b", "a-b/a", "a-b")
+                .forEach((file, rule) ->
+                        assertEquals(new HistoryRule(name(rule), 1, 0), teams.cell.machine.historyRuleFor(name(file))));
+        assertNull(teams.cell.machine.historyRuleFor(name("a-c")));
     }
 
     @Test

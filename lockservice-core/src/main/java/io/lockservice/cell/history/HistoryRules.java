@@ -6,10 +6,9 @@ import io.lockservice.cell.table.Heap;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Which names keep a history, and how much. A rule stays if its directory is deleted, because that is when it is needed most. */
@@ -17,7 +16,7 @@ public final class HistoryRules implements Table {
     /** The maximum number of rules. All of them fit into one reply, even with the longest names. */
     public static final int MOST = 2_000;
 
-    private final Map<Name, HistoryRule> rules = new HashMap<>();
+    private final TreeMap<Name, HistoryRule> rules = new TreeMap<>();
     private boolean hasBegun;
     private long sum;
     private long heapBytes;
@@ -64,15 +63,22 @@ public final class HistoryRules implements Table {
         return rules.size();
     }
 
-    /** The deepest rule at or above {@code name}, or null if there is none. */
+    /** The deepest rule at or above {@code name}, or null if there is none. Every write asks, so this copies few names. */
     public @Nullable HistoryRule ruleFor(Name name) {
-        for (Name at = canKeep(name) ? name : null; at != null; at = at.parent()) {
-            HistoryRule rule = rules.get(at);
-            if (rule != null) {
-                return rule;
-            }
+        Map.Entry<Name, HistoryRule> before = rules.floorEntry(name);
+        if (before == null) {
+            return null;
+        } else if (before.getKey().equals(name) || before.getKey().isAbove(name)) {
+            return canKeep(name) ? before.getValue() : null;
         }
-        return null;
+        // A rule above the name sorts before that one, so its name is a part of what the two have in common.
+        String path = name.path();
+        String other = before.getKey().path();
+        int common = 0;
+        while (common < other.length() && path.charAt(common) == other.charAt(common)) {
+            common++;
+        }
+        return canKeep(name) ? ruleFor(new Name(path.substring(0, path.lastIndexOf('/', common)))) : null;
     }
 
     /** How many earlier versions a name keeps. */
@@ -83,9 +89,7 @@ public final class HistoryRules implements Table {
 
     /** All rules, in name order. */
     public List<HistoryRule> all() {
-        return rules.values().stream()
-                .sorted(Comparator.comparing(HistoryRule::name))
-                .toList();
+        return List.copyOf(rules.values());
     }
 
     /** Until the history begins, the digest is that of versions without one. */

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * what the name holds now. This table gives way to all others, so it charges nobody for its heap.
  */
 public final class PastVersions implements Table {
-    private final TreeMap<Name, List<PastVersion>> byName = new TreeMap<>();
+    /** Only looked up, never iterated. */
+    private final Map<Name, List<PastVersion>> byName = new HashMap<>();
+
+    private final TreeSet<Name> names = new TreeSet<>();
     private final TreeMap<EventPosition, PastVersion> byAge = new TreeMap<>();
     private final Map<String, Account> accounts = new HashMap<>();
     private final TreeSet<Account> bySize = new TreeSet<>(
@@ -52,6 +55,7 @@ public final class PastVersions implements Table {
     public void add(PastVersion past) {
         Check.that(byAge.isEmpty() || byAge.lastKey().compareTo(past.position()) < 0, "versions come in order");
         byName.computeIfAbsent(past.name(), first -> new ArrayList<>(1)).add(past);
+        names.add(past.name());
         byAge.put(past.position(), past);
         count(past, 1);
     }
@@ -67,6 +71,7 @@ public final class PastVersions implements Table {
         oldest.clear();
         if (all.isEmpty()) {
             byName.remove(name);
+            names.remove(name);
         }
     }
 
@@ -109,7 +114,7 @@ public final class PastVersions implements Table {
 
     /** The names below {@code top} that have versions. This is a view. */
     public NavigableSet<Name> namesBelow(Name top) {
-        return Collections.unmodifiableNavigableSet(Span.below(top).within(byName.navigableKeySet()));
+        return Collections.unmodifiableNavigableSet(Span.below(top).within(names));
     }
 
     /** All versions, the oldest first. This is a view. */
