@@ -454,7 +454,11 @@ public final class Replica {
                 state.epoch(),
                 lastSeen,
                 new ReplicaStatus.Duties(term.cacheEntries(), term.waitingWrites(), state.areLeasesStretched()),
-                new ReplicaStatus.Heap(state.heapBytes(), heaps.limitBytes()),
+                new ReplicaStatus.Heap(
+                        state.firmHeapBytes(),
+                        heaps.limitBytes(),
+                        state.pastVersions().size(),
+                        state.pastVersions().heapBytes()),
                 rooms.own(),
                 lastLocks);
     }

@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
+import io.lockservice.cell.history.History;
 import io.lockservice.log.DiskSpace;
 import java.util.List;
 
@@ -50,12 +51,19 @@ public record ReplicaStatus(
     /**
      * The size of the state on the heap.
      *
-     * @param stateBytes approximate size of the state
+     * @param stateBytes approximate size of the state, without the earlier versions of files, which give way to writes
      * @param limitBytes from this size on, the cell refuses writes that enlarge the state
+     * @param versions the number of earlier versions
+     * @param historyBytes their approximate size
      */
-    public record Heap(long stateBytes, long limitBytes) {
+    public record Heap(long stateBytes, long limitBytes, int versions, long historyBytes) {
         /** For a replica that has no limit yet. */
-        public static final Heap UNLIMITED = new Heap(0, Long.MAX_VALUE);
+        public static final Heap UNLIMITED = new Heap(0, Long.MAX_VALUE, 0, 0);
+
+        /** The most that the earlier versions take. */
+        public long historyLimitBytes() {
+            return limitBytes / History.HEAP_SHARE;
+        }
 
         /** Whether at least 80 % of the limit is used, so that an operator should act. */
         public boolean isNearlyFull() {

@@ -99,6 +99,26 @@ final class AuditedCellTest {
     }
 
     @Test
+    void changesOfTheHistoryAreRecordedAndARollbackAsItsWrites() {
+        String file = "/ls/local/acl/undone";
+        long first =
+                new JsonObject(cell.must(OPERATOR, "PUT", "/v1/files" + file, "alice")).getLong("modifiedRevision");
+        operator("PUT", "/v1/files" + file, "");
+        newLines();
+        operator("POST", "/v1/rollback" + file, "{\"revision\":" + first + "}", "Lockservice-Reason", "typo");
+        operator("PUT", "/v1/history-rules" + file, "{\"versions\":3,\"keepMs\":600000}");
+        operator("DELETE", "/v1/history" + file, "");
+        operator("DELETE", "/v1/history-rules" + file, "");
+        assertEquals(
+                List.of(
+                        "operator change-acl-file /ls/test/acl/undone {reason:typo}",
+                        "operator set-history-rule /ls/test/acl/undone {versions:3,keepMs:600000}",
+                        "operator erase-history /ls/test/acl/undone {}",
+                        "operator remove-history-rule /ls/test/acl/undone {}"),
+                newLines());
+    }
+
+    @Test
     void aDeletionThatEndsTheHoldOfAnotherIsAForcedRelease() {
         String[] alices = cell.session("alice");
         String[] own = cell.session(OPERATOR);

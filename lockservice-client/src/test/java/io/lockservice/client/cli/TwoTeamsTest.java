@@ -226,7 +226,10 @@ class TwoTeamsTest {
             values.put("$HOLDER", holder);
             values.put("$OWN", who.column == 0 ? holder : caller.openSession("own"));
             String files = "/v1/files" + directory;
-            secrets.add(a.must("PUT", files + "/file?parents=true", "", CONTENT).getString("checksum"));
+            a.must("PUT", "/v1/history-rules/ls/local/a", "", "{\"versions\":5}");
+            JsonObject written = a.must("PUT", files + "/file?parents=true", "", CONTENT);
+            secrets.add(written.getString("checksum"));
+            values.put("$WRITTEN", written.getLong("modifiedRevision").toString());
             a.must("PUT", files + "/other", "", CONTENT);
             for (String lock : List.of("taken", "deleted", "held")) {
                 JsonObject grant = a.must("PUT", "/v1/locks" + directory + "/" + lock, holder, json("note", NOTE));

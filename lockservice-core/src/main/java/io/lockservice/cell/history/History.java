@@ -31,7 +31,7 @@ public final class History {
     private static final int DEFAULT_VERSIONS = 20;
 
     /** The versions take at most this part of the {@link HeapLimit}. */
-    private static final int HEAP_SHARE = 8;
+    public static final int HEAP_SHARE = 8;
 
     private final Namespace namespace;
     private final HeapLimit limit;

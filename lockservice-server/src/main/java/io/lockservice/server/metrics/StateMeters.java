@@ -68,13 +68,23 @@ final class StateMeters {
         register.gauge(
                 "lockservice.state.heap",
                 "bytes",
-                "Approximate heap usage of the state",
+                "Approximate heap usage of the state, without the history of files",
                 () -> replica.get().heap().stateBytes());
         register.gauge(
                 "lockservice.state.heap.limit",
                 "bytes",
                 "Heap usage of the state at which the cell refuses requests that make it larger",
                 () -> replica.get().heap().limitBytes());
+        register.gauge(
+                "lockservice.history.versions",
+                "versions",
+                "Earlier versions of files and directories",
+                () -> replica.get().heap().versions());
+        register.gauge(
+                "lockservice.history.heap",
+                "bytes",
+                "Approximate heap usage of the earlier versions",
+                () -> replica.get().heap().historyBytes());
         register.gauge(
                 "lockservice.nodes",
                 "nodes",

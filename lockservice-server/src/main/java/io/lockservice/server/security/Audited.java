@@ -20,7 +20,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the audit log says about a request: changes of the cell, of ACLs, and of what belongs to others. {@link CommandReview} adds
+ * What the audit log says about a request: changes of the cell, of ACLs, of the history, and of what belongs to others. {@link CommandReview} adds
  * what only the state knows.
  *
  * @param action what was done
@@ -111,6 +111,10 @@ public record Audited(String action, String target, String reason, Map<String, @
                     : new Audited(action, SessionOwner.of(operation.session()));
         }
         Audited audited = new Audited(operation.isForced() ? "force-" + action : action, operation.target());
+        if (operation.request() instanceof Request.SetHistoryRule set) {
+            return audited.with("versions", set.rule().versions())
+                    .with("keepMs", set.rule().keepMs());
+        }
         NamedAcls acls = operation.acls();
         if (acls == null) {
             return audited;

@@ -59,6 +59,56 @@ class PrincipalsContractTest extends ContractTest {
     }
 
     @Test
+    void anEarlierVersionNeedsTheRightToReadNowAndThen() {
+        String file = "config/" + unique("password");
+        String history = "/v1/history/ls/local/" + file;
+        long open = send("PUT", file(file) + "?parents=true", "open", ALICE).revision();
+        send("PUT", file(file), "", ALICE);
+        set(file, "{\"read\":\"alice\"}");
+        long secret = send("PUT", file(file), "secret", ALICE).revision();
+        send("PUT", file(file), "plain", ALICE);
+        assertEquals(DENIED, get(file(file) + "?revision=" + open, BOB).outcome());
+        assertEquals(DENIED, get(history, BOB).outcome());
+
+        set(file, "{}");
+        assertEquals("open", get(file(file) + "?revision=" + open, BOB).text());
+        assertEquals(DENIED, get(file(file) + "?revision=" + secret, BOB).outcome());
+        assertEquals("secret", get(file(file) + "?revision=" + secret, ALICE).text());
+        assertEquals(4, get(history, ALICE).list("versions").size());
+        assertEquals(List.of("alice", "alice"), get(history, BOB).texts("versions", "principal"));
+        String back = "{\"revision\":" + secret + "}";
+        assertEquals(
+                DENIED, send("POST", "/v1/rollback/ls/local/" + file, back, BOB).outcome());
+        assertEquals(
+                "409 cannot-roll-back",
+                send("POST", "/v1/rollback/ls/local/" + file, back, ALICE).outcome(),
+                "everybody could read the secret");
+    }
+
+    @Test
+    void aRollbackNeedsTheRightToWriteAndTheHistoryBelongsToWhoIsNamedForChange() {
+        String file = "config/" + unique("team");
+        String name = "/ls/local/" + file;
+        String back = "{\"revision\":"
+                + send("PUT", file(file) + "?parents=true", "1", ALICE).revision() + "}";
+        send("PUT", file(file), "2", ALICE);
+        assertEquals(DENIED, send("DELETE", "/v1/history" + name, "", ALICE).outcome());
+        set(file, "{\"write\":\"alice\",\"change\":\"alice\"}");
+        for (String caller : List.of(BOB, ALICE)) {
+            assertEquals(
+                    caller.equals(BOB) ? List.of(403, 403, 403, 403) : List.of(200, 200, 204, 204),
+                    List.of(
+                            send("POST", "/v1/rollback" + name, back, caller).status(),
+                            send("PUT", "/v1/history-rules" + name, "{\"versions\":5}", caller)
+                                    .status(),
+                            send("DELETE", "/v1/history-rules" + name, "", caller)
+                                    .status(),
+                            send("DELETE", "/v1/history" + name, "", caller).status()));
+        }
+        assertEquals("1", get(file(file), BOB).text());
+    }
+
+    @Test
     void callersSeeTheirOwnSessions() {
         String alices = session(ALICE, "");
         String bobs = session(BOB, "");

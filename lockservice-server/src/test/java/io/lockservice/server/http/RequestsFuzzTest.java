@@ -103,6 +103,12 @@ class RequestsFuzzTest {
                     + "\"content\":\"x\"},{\"op\":\"acquire\",\"name\":\"/ls/local/l\"}],\"else\":[{\"op\":\"read\","
                     + "\"name\":\"/ls/local/f\"}]}",
             "GET /v1/events?name=/ls/local&recursive=true&since=0&waitMs=0\nAccept: application/json\n\n",
+            "GET /v1/files/ls/local/f?time=2030-01-02T05:04:05.678%2B02:00\n\n",
+            "GET /v1/history/ls/local?limit=5&after=OS4x&deleted=false\n\n",
+            "DELETE /v1/history/ls/local/f\n\n",
+            "PUT /v1/history-rules/ls/local/f\n\n{\"versions\":3,\"keepMs\":60000}",
+            "POST /v1/rollback/ls/local/f\nIdempotency-Key: k2\n\n"
+                    + "{\"time\":\"2030-01-02T03:04:05Z\",\"unchangedSince\":3,\"inParts\":true,\"after\":\"My41\"}",
             "GET /v1/cell\n\n",
             "GET /health/live\n\n",
             "GET /problems/lock-held\n\n");

@@ -158,6 +158,14 @@ final class StrictnessTest {
                 query("GET", NODE + "?children=true&content=true", "content"),
                 query("GET", NODE + "?children=1", "children"),
                 query("GET", NODE + "?children=true&after=YS9i", "after"),
+                query("GET", FILE + "?revision=-1", "revision"),
+                query("GET", FILE + "?revision=1&time=2030-01-02T03:04:05Z", "time"),
+                query("GET", FILE + "?time=2030-01-02T03:04:05", "time"),
+                query("GET", FILE + "?time=1969-12-31T23:59:59Z", "time"),
+                query("GET", FILE + "?time=%2B999999999-01-01T00:00:00Z", "time"),
+                query("GET", FILE + "?revision=1&cache=true", "cache"),
+                query("GET", FILE + "?revision=1&handle=h1", "handle"),
+                query("GET", "/v1/history/ls/local/a?after=YWJj", "after"),
                 query("PUT", FILE + "?parents=TRUE", "parents"),
                 query("DELETE", NODE + "?recursive=2", "recursive"),
                 query("DELETE", "/v1/sessions/s1?afterMs=-5", "afterMs"),
@@ -242,6 +250,15 @@ final class StrictnessTest {
                         ""),
                 arguments("PUT", NODE, "{\"kind\":\"file\"}", 400, "bad-request", "kind", ""),
                 arguments("PUT", NODE, "{\"parents\":0}", 400, "bad-request", "parents", ""),
+                rollBack("", "body"),
+                rollBack("{}", "revision"),
+                rollBack("{\"time\":\"yesterday\"}", "time"),
+                rollBack("{\"revision\":1,\"after\":\"MS4x\"}", "after"),
+                rollBack("{\"revision\":1,\"inParts\":true,\"dryRun\":true,\"after\":\"MS4x\"}", "after"),
+                rollBack("{\"revision\":1,\"inParts\":true,\"after\":\"\"}", "after"),
+                historyRule("{}", "versions"),
+                historyRule("{\"versions\":1001}", "versions"),
+                historyRule("{\"versions\":1,\"keepMs\":-1}", "keepMs"),
                 arguments("POST", "/v1/txn", "", 400, "bad-request", "body", ""),
                 arguments("PUT", "/v1/acls/ls/local/a", "", 400, "bad-request", "body", ""),
                 arguments("PUT", "/v1/acl-rules/ls/local/a", "", 400, "bad-request", "body", ""),
@@ -258,6 +275,14 @@ final class StrictnessTest {
         return body.isEmpty()
                 ? arguments("PUT", LOCK, "", 400, "bad-request", "header:If-Match", SESSION + "\r\nIf-Match: *")
                 : arguments("PUT", LOCK, body, 400, "bad-request", field, SESSION);
+    }
+
+    private static Arguments rollBack(String body, String field) {
+        return arguments("POST", "/v1/rollback/ls/local/a", body, 400, "bad-request", field, "");
+    }
+
+    private static Arguments historyRule(String body, String field) {
+        return arguments("PUT", "/v1/history-rules/ls/local/a", body, 400, "bad-request", field, "");
     }
 
     private static Arguments open(String body, String field) {
@@ -302,6 +327,8 @@ final class StrictnessTest {
                 header("Content-Range: bytes 0-1/2", "Content-Range"),
                 arguments("DELETE", NODE, "", 400, "bad-request", "header:If-None-Match", "If-None-Match: *"),
                 arguments("GET", FILE, "", 400, "bad-request", "header:If-None-Match", "If-None-Match: 3.7"),
+                arguments("GET", FILE + "?revision=1", "", 400, "bad-request", "header:If-Match", "If-Match: *"),
+                arguments("POST", "/v1/rollback/ls/local/a", "", 400, "bad-request", "header:If-Match", "If-Match: *"),
                 arguments("PUT", NODE, "", 400, "bad-request", "header:If-None-Match", "If-None-Match: *"),
                 arguments("PUT", FILE, "x", 421, "wrong-cell", "", "Lockservice-Sequencer: x-1-2-3:/ls/rome/a"),
                 arguments("PUT", FILE, "x", 415, "unsupported-media-type", "", "Content-Encoding: gzip"));

@@ -56,6 +56,8 @@ final class UpgradeTest {
     /** The newest release from which an upgrade has to be finished. */
     private static final int PREVIOUS = 6;
 
+    private static final String SETTING = "/v1/files/ls/local/config/app";
+
     private CellProcesses cell;
     private RetryingClient client;
 
@@ -191,6 +193,7 @@ final class UpgradeTest {
     @MethodSource("io.lockservice.process.Release#all")
     void aCellIsUpgradedAndDowngradedWhileItServes(Release release) throws Exception {
         start(release);
+        long written = writeSetting("of the release");
         takeCheckpoints();
         Workload workload = new Workload(cell);
         workload.start();
@@ -201,6 +204,7 @@ final class UpgradeTest {
         restartOneByOne(workload);
         assertEverythingIsThere();
         awaitLevel(Version.CURRENT);
+        assertNoHistoryYet(written);
         // This version has its own rules for locks. Version 1 must still be able to read them.
         assertEquals(200, lock("/ls/local/jobs/nightly", session()).status());
         assertEquals(
@@ -216,6 +220,42 @@ final class UpgradeTest {
                 200,
                 client.ask("GET", "/v1/locks/ls/local/jobs/nightly", null, NO_BODY)
                         .status());
+        assertHistoryBeginsWithTheFinish();
+    }
+
+    private long writeSetting(String text) throws Exception {
+        return client.ask("PUT", SETTING + "?parents=true", null, text.getBytes(StandardCharsets.UTF_8))
+                .json()
+                .get("modifiedRevision")
+                .asLong();
+    }
+
+    private void assertNoHistoryYet(long written) throws Exception {
+        writeSetting("before the finish");
+        JsonNode gone = client.ask("GET", SETTING + "?revision=" + written, null, NO_BODY)
+                .json();
+        assertEquals("version-gone", gone.get("code").asText(), gone::toString);
+        assertTrue(gone.get("detail").asText().endsWith("run lockctl upgrade finish"), gone::toString);
+        byte[] rule = "{\"versions\":5}".getBytes(StandardCharsets.UTF_8);
+        assertEquals(
+                409, client.ask("PUT", "/v1/history-rules/ls/local", null, rule).status());
+    }
+
+    private void assertHistoryBeginsWithTheFinish() throws Exception {
+        cell.close();
+        cell.useCurrent();
+        cell.startAll();
+        cell.awaitAllCaughtUp();
+        assertEquals(202, finishUpgrade());
+        cell.awaitCell(now -> now.path("oldestVersion").asInt() == Version.CURRENT);
+        byte[] back = ("{\"revision\":" + (writeSetting("wrong") - 1) + "}").getBytes(StandardCharsets.UTF_8);
+        assertEquals(
+                200,
+                client.ask("POST", "/v1/rollback/ls/local/config", null, back).status());
+        assertEquals(
+                "before the finish",
+                new String(client.ask("GET", SETTING, null, NO_BODY).body(), StandardCharsets.UTF_8));
+        assertEverythingIsThere();
     }
 
     @Test

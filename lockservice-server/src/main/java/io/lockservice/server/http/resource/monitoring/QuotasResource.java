@@ -6,6 +6,7 @@ import static io.lockservice.settings.Setting.QUOTAS_WATCHES;
 
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.exchange.Exchange;
@@ -66,9 +67,10 @@ public final class QuotasResource {
 
     private List<Quota> quotas() {
         List<Quota> quotas = new ArrayList<>();
-        long heapBytes = admission.replica().status().heap().limitBytes();
-        quotas.add(new Quota(Reply.Use.HEAP, heapBytes, false));
-        quotas.add(new Quota(Reply.Use.OUTCOMES, heapBytes, false));
+        ReplicaStatus.Heap heap = admission.replica().status().heap();
+        quotas.add(new Quota(Reply.Use.HEAP, heap.limitBytes(), false));
+        quotas.add(new Quota(Reply.Use.OUTCOMES, heap.limitBytes(), false));
+        quotas.add(new Quota(Reply.Use.HISTORY, heap.historyLimitBytes(), false));
         for (Setting each : Setting.values()) {
             if (each.key().startsWith("quotas.") && each != QUOTAS_WATCHES) {
                 quotas.add(new Quota(each.key(), settings.get(each), each == QUOTAS_PRINCIPAL_REQUESTS));
