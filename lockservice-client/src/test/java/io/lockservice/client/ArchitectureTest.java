@@ -16,6 +16,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.lockservice.client.cli.history.Moments;
 import io.lockservice.client.engine.WriteScope;
 import io.lockservice.client.protocol.Paths;
 import java.util.Set;
@@ -180,12 +181,15 @@ class ArchitectureTest {
     static final ArchRule SPRINGS_CONTEXT =
             onlyClass("LockServiceAutoRegistration", "org.springframework.boot..", "org.springframework.context..");
 
+    /** {@code lockctl} also reads times such as {@code 10m} ago. */
     @ArchTest
     static final ArchRule ONLY_LEASES_AND_CERTIFICATES_NEED_THE_WALL_CLOCK = noClasses()
             .that()
             .doNotHaveFullyQualifiedName("io.lockservice.client.LockServiceClient")
             .and()
             .resideOutsideOfPackage("..client.certs..")
+            .and()
+            .doNotBelongToAnyOf(Moments.class)
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
@@ -203,7 +207,7 @@ class ArchitectureTest {
 
     /**
      * The transport reads the envelopes of messages, and {@code WriteScope} the requests that programs have built themselves.
-     * {@code CellCommand} has a released method that takes JSON, and {@code CopyCommand} reads the summary that it prints.
+     * {@code CellCommand} has a released method that takes JSON.
      */
     @ArchTest
     static final ArchRule ONLY_THE_TYPED_CALLS_READ_FIELDS = noClasses()
@@ -212,7 +216,7 @@ class ArchitectureTest {
             .and()
             .doNotBelongToAnyOf(WriteScope.class)
             .and()
-            .haveNameNotMatching(".*\\.(CellCommand|CopyCommand)")
+            .haveNameNotMatching(".*\\.CellCommand")
             .should()
             .accessTargetWhere(target(owner(resideInAPackage("com.fasterxml.jackson.databind..")))
                     .and(target(nameMatching("path|get|at|has|hasNonNull|required\\w*|optional|find\\w+"))));

@@ -26,12 +26,37 @@ public final class Pages {
         return each(send, first, page -> all.addAll(entries.apply(page))).map(last -> all);
     }
 
+    /** The first {@code most} entries, from as few pages as have them. */
+    public static <P extends Page, T> Pending<List<T>> atMost(
+            int most, Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Function<P, List<T>> entries) {
+        List<T> all = new ArrayList<>();
+        return follow(send, first, page -> {
+                    all.addAll(entries.apply(page));
+                    return all.size() < most ? after(first, page) : null;
+                })
+                .map(last -> all.subList(0, Math.min(most, all.size())));
+    }
+
     /** Passes each page to {@code take}, which must not block, and ends the reading if it throws. The result is the last page. */
     public static <P extends Page> Pending<P> each(
             Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Consumer<P> take) {
-        Reading<P> reading = new Reading<>(send, first, take);
+        return follow(send, first, page -> {
+            take.accept(page);
+            return after(first, page);
+        });
+    }
+
+    /** Sends the call that {@code next} makes of each reply, until that is null. The result is the last reply. */
+    public static <P> Pending<P> follow(Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Next<P> next) {
+        Reading<P> reading = new Reading<>(send, next);
         reading.ask(first);
         return new Pending<>(reading.last.future(), reading::cancel);
+    }
+
+    /** Makes the call after a reply. It must not block. */
+    public interface Next<P> {
+        @Nullable
+        ApiCall<P> after(P reply);
     }
 
     /** A page of any list. */
@@ -47,18 +72,16 @@ public final class Pages {
         });
     }
 
-    private static final class Reading<P extends Page> {
+    private static final class Reading<P> {
         private final Function<ApiCall<P>, Pending<P>> send;
-        private final ApiCall<P> first;
-        private final Consumer<P> take;
+        private final Next<P> following;
         private final Promise<P> last = Promise.promise();
         private final AtomicReference<@Nullable Pending<P>> asking = new AtomicReference<>();
         private volatile boolean isCancelled;
 
-        Reading(Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Consumer<P> take) {
+        Reading(Function<ApiCall<P>, Pending<P>> send, Next<P> following) {
             this.send = send;
-            this.first = first;
-            this.take = take;
+            this.following = following;
         }
 
         /** The pages' futures are not chained, because a long chain would overflow the stack when it completes. */
@@ -72,8 +95,7 @@ public final class Pages {
         }
 
         private P took(P page) {
-            take.accept(page);
-            ApiCall<P> next = after(first, page);
+            ApiCall<P> next = following.after(page);
             if (next == null) {
                 last.complete(page);
             } else {

@@ -16,6 +16,9 @@ import io.lockservice.client.cli.cell.TokenCommand;
 import io.lockservice.client.cli.cell.TransferCommand;
 import io.lockservice.client.cli.cell.UpgradeCommand;
 import io.lockservice.client.cli.cell.WhoamiCommand;
+import io.lockservice.client.cli.history.DiffCommand;
+import io.lockservice.client.cli.history.HistoryCommand;
+import io.lockservice.client.cli.history.RollbackCommand;
 import io.lockservice.client.cli.lock.ElectCommand;
 import io.lockservice.client.cli.lock.LockCommand;
 import io.lockservice.client.cli.lock.LocksCommand;
@@ -96,6 +99,9 @@ final class Lockctl {
             "watch",
             "export",
             "import",
+            "history",
+            "diff",
+            "rollback",
             "acl",
             "lock",
             "elect",
@@ -124,6 +130,9 @@ final class Lockctl {
             "cat",
             "stat",
             "export",
+            "history",
+            "history rules",
+            "diff",
             "acl show",
             "acl test",
             "locks",
@@ -229,6 +238,13 @@ final class Lockctl {
             case "watch" -> new WatchCommand(shell);
             case "export" -> new ExportCommand(shell);
             case "import" -> new ImportCommand(shell);
+            case "history" ->
+                new CommandLine(new HistoryCommand(shell))
+                        .addSubcommand(new HistoryCommand.Rules(shell))
+                        .addSubcommand(new HistoryCommand.Keep(shell))
+                        .addSubcommand(new HistoryCommand.Erase(shell));
+            case "diff" -> new DiffCommand(shell);
+            case "rollback" -> new RollbackCommand(shell);
             case "acl" ->
                 new CommandLine(new AclCommand())
                         .addSubcommand(new ListingCommand.Add(shell))

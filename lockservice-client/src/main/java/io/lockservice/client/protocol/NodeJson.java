@@ -89,7 +89,8 @@ public final class NodeJson {
         return "\"" + version(instance, contentGeneration) + "\"";
     }
 
-    private static long checksum(String hex) {
+    /** A checksum from its hexadecimal digits; 0 for any other text. */
+    public static long checksum(String hex) {
         try {
             return hex.isEmpty() ? 0 : Long.parseUnsignedLong(hex, HEX);
         } catch (NumberFormatException notHex) {

@@ -17,8 +17,11 @@ public final class Paths {
     public static final String EVENTS = "/v1/events";
     public static final String FILES = "/v1/files";
     public static final String HANDLES = "/v1/handles";
+    public static final String HISTORY = "/v1/history";
+    public static final String HISTORY_RULES = "/v1/history-rules";
     public static final String LOCKS = "/v1/locks";
     public static final String NODES = "/v1/nodes";
+    public static final String ROLLBACK = "/v1/rollback";
     public static final String SEQUENCER_CHECK = "/v1/sequencers/check";
     public static final String SERVICES = "/v1/services";
     public static final String SESSIONS = "/v1/sessions";
@@ -50,6 +53,19 @@ public final class Paths {
     /** The rule for a name, or for the names with a prefix. */
     public static String aclRule(String name) {
         return ACL_RULES + PercentText.encode(name);
+    }
+
+    /** The versions of a file, or the changes in a directory. */
+    public static String history(String name) {
+        return HISTORY + PercentText.encode(name);
+    }
+
+    public static String historyRule(String name) {
+        return HISTORY_RULES + PercentText.encode(name);
+    }
+
+    public static String rollback(String name) {
+        return ROLLBACK + PercentText.encode(name);
     }
 
     /** The list of a principal's sessions; of all that the caller may see if {@code principal} is empty. */

@@ -3,6 +3,7 @@ package io.lockservice.client.protocol;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.Locale;
 
 /** Reads the times of the cell. Most replies have two, and the general parser of the JDK would take longer than the rest of the reply. */
 public final class UtcTime {
@@ -33,6 +34,12 @@ public final class UtcTime {
         } catch (DateTimeException noSuchTime) {
             return 0;
         }
+    }
+
+    /** The text that {@link #parse} reads. */
+    public static String format(long ms) {
+        LocalDateTime time = LocalDateTime.ofEpochSecond(Math.floorDiv(ms, 1_000), 0, ZoneOffset.UTC);
+        return String.format(Locale.ROOT, "%1$tFT%1$tT.%2$03dZ", time, Math.floorMod(ms, 1_000));
     }
 
     private static int number(String text, int start, int end) {

@@ -55,7 +55,7 @@ public final class WatchEvent {
     }
 
     /**
-     * What was written, if this event creates or writes a file. The cell keeps no old contents. So this is null if the file has been
+     * What was written, if this event creates or writes a file. Events keep no old contents. So this is null if the file has been
      * written again or deleted since, and then a later event follows. Do not modify the bytes.
      */
     public @Nullable Content content() {

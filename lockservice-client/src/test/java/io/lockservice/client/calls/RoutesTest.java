@@ -11,6 +11,7 @@ import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
+import io.lockservice.api.history.Moment;
 import io.lockservice.client.Operation;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.transport.Lane;
@@ -41,6 +42,7 @@ final class RoutesTest {
             AclApi.class,
             CellApi.class,
             EventApi.class,
+            HistoryApi.class,
             LockApi.class,
             NodeApi.class,
             ServiceApi.class,
@@ -59,6 +61,7 @@ final class RoutesTest {
             Map.entry(Map.class, Map.of("x", "y")),
             Map.entry(JsonObject.class, new JsonObject()),
             Map.entry(ApiCall.class, EventApi.readEvents("/ls/local/x", true, 1L, 1)),
+            Map.entry(Moment.class, Moment.ofTime(1)),
             Map.entry(LockMode.class, LockMode.SHARED),
             Map.entry(LockCreation.class, LockCreation.NEVER),
             Map.entry(Operation.class, LockApi.acquireLock("/ls/local/x").operation()),

@@ -12,6 +12,7 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.testkit.TokenCell;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +56,9 @@ class StatusUpgradeTest {
                     "10.0.0.1:80  up\n",
                     run(cell, "resolve web --status any").done().out());
             run(cell, "resolve web --status down").failed(1, "there is no instance of web that is down");
+            for (String line : List.of("history", "cat /ls/local/services/web/1 --revision 1")) {
+                run(cell, line).failed(1, "too old to keep a history");
+            }
             run(cell, "drain web 1").failed(1, "too old to drain");
             run(cell, "drain --address 10.0.0.1").failed(1, "web/1: this replica is too old to drain");
             run(cell, "register web 2 --address 127.0.0.1 --port 1 --check tcp").failed(1, "too old to check");

@@ -47,7 +47,15 @@ class UsageTest {
                     rm /ls/local/x --if-match v1.3            | needs a version such as 7.1
                     rm /ls/local/x --if-match 3               | needs a version such as 7.1
                     watch /ls/local/x --since 1-1             | 1-1' is not a whole number
-                    backup /                                  | is a directory or a device
+                    cat /ls/local/x --revision 7.1            | looks like a version for --if-match
+            diff /ls/local/x --from 2027-01-31        | is a whole day
+            rollback /ls/local/x                      | Missing required option: '--to
+            history config                            | use /ls/local/config instead
+            history --limit 0                         | --limit must be at least 1
+            history keep /ls/local/x --for 1d         | give --versions
+            history keep /ls/local/x --versions 1 --inherit | give only --inherit
+            history keep /ls/local/x --versions 1 --for 30 | needs a duration with a unit
+            backup /                                  | is a directory or a device
                     resolve ..                                | is not a valid name for a service
                     register web . --address a --port 1 -- true | is not a valid name for a service
                     register web 1 --address a --port 8,080 -- true | 8,080' is not a whole number
@@ -181,6 +189,10 @@ class UsageTest {
                 "edit",
                 "export",
                 "import",
+                "history",
+                "history keep",
+                "diff",
+                "rollback",
                 "lock",
                 "elect",
                 "services",
@@ -207,6 +219,7 @@ class UsageTest {
         String script = run("completion").done().out();
         assertTrue(script.contains("complete -F _complete_lockctl"));
         assertTrue(script.contains("members") && script.contains("--if-match"));
+        assertTrue(script.contains("rollback") && script.contains("--inherit"));
     }
 
     @Test

@@ -139,11 +139,7 @@ public final class EditCommand extends CellCommand {
 
     private String put(@Nullable String version, Draft draft) {
         return "`lockctl put " + (version == null ? "--parents --new" : "--if-match " + version) + " "
-                + quoted(named(name)) + " " + quoted(draft.toString()) + "`";
-    }
-
-    private static String quoted(String word) {
-        return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+                + Shell.quoted(named(name)) + " " + Shell.quoted(draft.toString()) + "`";
     }
 
     private static CommandFailure editorFailed(int status) {

@@ -76,6 +76,11 @@ public final class CellOptions {
         return Durations.ms("--timeout", timeoutSeconds, 0.1, MOST_SECONDS);
     }
 
+    /** Returns {@code --cell} with its value and a space before it, for a command that the user may run next; empty if it was not given. */
+    public String cellOption() {
+        return cell == null ? "" : " --cell " + Shell.quoted(cell);
+    }
+
     /** Returns the URLs of the replicas as given by the user, in one string. */
     public String cell(Console console) {
         String variable = console.variable(VARIABLE);

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.shell;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -16,6 +17,9 @@ public final class Durations {
     private static final Pattern TIME = Pattern.compile("([0-9.+-]+) *(ms|s|m|min|h|d)?");
     private static final Map<String, Double> UNITS =
             Map.of("ms", 0.001, "s", 1.0, "m", 60.0, "min", 60.0, "h", 3_600.0, "d", 86_400.0);
+
+    private static final Pattern PART = Pattern.compile(
+            "(\\d{1,9}(?:\\.\\d+)?) ?(ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(?![a-z]) ?");
 
     private Durations() {}
 
@@ -35,6 +39,30 @@ public final class Durations {
         }
         throw new TypeConversionException("'" + text
                 + "' is not a duration; write seconds, such as 0.5 or 10, or use a unit: 500ms, 10s, 5m, 1h");
+    }
+
+    /** Parses a duration in which each number has a unit, such as {@code 1h30m} or {@code 2 days}. Returns -1 for any other text. */
+    public static long withUnitsMs(String text) {
+        if (text.isEmpty() || !PART.matcher(text).replaceAll("").isEmpty()) {
+            return -1;
+        }
+        double seconds = PART.matcher(text)
+                .results()
+                .mapToDouble(part -> seconds(part.group(1)
+                        + (part.group(2).equals("ms") ? "ms" : part.group(2).substring(0, 1))))
+                .sum();
+        return Math.round(seconds * MS_PER_SECOND);
+    }
+
+    /** Formats a duration without rounding, in the largest unit that fits: {@code 30d}, {@code 90m}. */
+    public static String exact(long ms) {
+        for (String unit : List.of("d", "h", "m", "s")) {
+            long unitMs = withUnitsMs("1" + unit);
+            if (ms % unitMs == 0) {
+                return ms / unitMs + unit;
+            }
+        }
+        return ms + "ms";
     }
 
     /** Formats a duration as {@code 0.4 s}, {@code 12 s}, {@code 3 min} or {@code 5 h}. */

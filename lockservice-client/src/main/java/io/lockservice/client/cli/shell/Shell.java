@@ -225,6 +225,11 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         return ExitStatus.of(failure);
     }
 
+    /** Returns a word as the user has to type it into a shell. */
+    public static String quoted(String word) {
+        return word.matches("[\\w./:,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
     /** Creates a JSON object with a single list. */
     public static ObjectNode listed(String field, ArrayNode list) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();

@@ -35,7 +35,7 @@ final class CellTree {
     private final @Nullable Spool spool;
     private final NavigableMap<String, Node> nodes = new TreeMap<>();
 
-    /** The revisions of the first and the last page. */
+    /** The revisions of the first and the last of several requests. */
     record Revisions(long first, long last) {}
 
     /** {@code top} has the real name of the cell. Contents go to {@code spool} if there is one. */

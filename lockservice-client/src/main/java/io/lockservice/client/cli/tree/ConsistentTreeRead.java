@@ -28,7 +28,7 @@ import java.util.Set;
  * Reads a tree as it was at one revision, while others write.
  *
  * <p>The pages of a tree have different revisions. So a round picks a later revision, learns from the events up to there which version
- * each changed file had then, and reads those files. The cell keeps no old contents, so the round fails if such a file has changed once
+ * each changed file had then, and reads those files. Most files keep no old contents, so the round fails if such a file has changed once
  * more. The next rounds read these busy files together in a transaction, and pick the revision of that transaction.
  */
 final class ConsistentTreeRead {

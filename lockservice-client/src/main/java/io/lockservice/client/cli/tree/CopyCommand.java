@@ -1,7 +1,5 @@
 package io.lockservice.client.cli.tree;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.ProblemCode;
@@ -9,11 +7,9 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,6 +54,10 @@ abstract class CopyCommand extends CellCommand {
         return isDryRun;
     }
 
+    final boolean isQuiet() {
+        return isQuiet;
+    }
+
     final boolean prunes() {
         return prunes;
     }
@@ -77,33 +77,18 @@ abstract class CopyCommand extends CellCommand {
     }
 
     /** Prints the changes that were made, or in a dry run those that would be. {@code summary} has further fields of the JSON. */
-    final void report(List<TreeChange> changes, ObjectNode summary, Contents before, Contents after)
+    final void report(List<TreeChange> changes, long revision, ObjectNode summary, Contents before, Contents after)
             throws InterruptedException {
-        ArrayNode listed = JsonNodeFactory.instance.arrayNode();
-        for (TreeChange change : isQuiet ? List.<TreeChange>of() : changes) {
-            List<String> difference = isDryRun && change.action() == TreeChange.Action.UPDATE
-                    ? difference(change, before, after)
-                    : List.of();
-            if (shell().json()) {
-                listed.add(json(change, difference));
-            } else {
-                console().line(change.action().label() + "  " + shown(change));
-                difference.forEach(line -> console().line("    " + Console.plain(line)));
-            }
+        ChangeReport report = new ChangeReport(shell(), "path", isDryRun, isQuiet);
+        for (TreeChange change : changes) {
+            String action = change.action().label();
+            report.add(
+                    action,
+                    change.path(),
+                    change.entry().isDirectory() ? NodeKind.DIRECTORY : NodeKind.FILE,
+                    report.showsLines(action) ? difference(change, before, after) : List.of());
         }
-        List<String> counts = new ArrayList<>();
-        for (TreeChange.Action action : TreeChange.Action.values()) {
-            long count =
-                    changes.stream().filter(each -> each.action() == action).count();
-            summary.put(action.label() + "d", count);
-            counts.add(count + " " + (isDryRun ? "to " + action.label() : action.label() + "d"));
-        }
-        summary.put("dryRun", isDryRun);
-        if (!isQuiet) {
-            summary.set("changes", listed);
-        }
-        String sum = changes.isEmpty() ? "no differences" : String.join(", ", counts);
-        shell().print(summary, () -> console().line(sum + "; revision " + summary.path("revision")));
+        report.finish(summary.put("revision", revision).put("dryRun", isDryRun), "revision " + revision);
     }
 
     private static List<String> difference(TreeChange change, Contents before, Contents after)
@@ -111,22 +96,5 @@ abstract class CopyCommand extends CellCommand {
         return change.oldLength() > TextDifference.MOST_BYTES
                 ? TextDifference.ofSizes(change.oldLength(), change.entry().length())
                 : TextDifference.between(before.of(change), after.of(change));
-    }
-
-    private static String shown(TreeChange change) {
-        return Console.plain(change.path().isEmpty() ? "." : change.path())
-                + (change.entry().isDirectory() ? "/" : "");
-    }
-
-    private static ObjectNode json(TreeChange change, List<String> difference) {
-        ObjectNode json = JsonNodeFactory.instance
-                .objectNode()
-                .put("action", change.action().label())
-                .put("path", change.path())
-                .put("kind", (change.entry().isDirectory() ? NodeKind.DIRECTORY : NodeKind.FILE).label());
-        if (!difference.isEmpty()) {
-            difference.forEach(json.putArray("difference")::add);
-        }
-        return json;
     }
 }

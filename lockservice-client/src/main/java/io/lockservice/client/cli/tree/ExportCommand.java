@@ -72,7 +72,8 @@ public final class ExportCommand extends CopyCommand {
         progress.close();
         report(
                 changes,
-                JsonNodeFactory.instance.objectNode().put("revision", revision),
+                revision,
+                JsonNodeFactory.instance.objectNode(),
                 change -> directory.read(change.path(), change.oldLength()),
                 change -> cell.content(source.name(change.from())));
     }

@@ -11,6 +11,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.calls.CellApi;
+import io.lockservice.client.calls.HistoryApi;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CommandFailure;
@@ -105,16 +106,18 @@ public final class ImportCommand extends CopyCommand {
         plan.requirePossible();
         plan.notes().forEach(progress::note);
         List<Batch> batches = Batch.of(parts, bodyBytes(limits));
-        announce(batches.size(), progress);
-        if (!isDryRun() && !batches.isEmpty()) {
-            revision = send(batches, cell, directory, progress);
-        }
+        ChangeReport.announce("import", batches.size(), isAtomic, progress);
+        CellTree.Revisions written = isDryRun() || batches.isEmpty() ? null : send(batches, cell, directory, progress);
         progress.close();
         report(
                 changes,
-                JsonNodeFactory.instance.objectNode().put("revision", revision).put("transactions", batches.size()),
+                written == null ? revision : written.last(),
+                JsonNodeFactory.instance.objectNode().put("transactions", batches.size()),
                 change -> cell.content(target.name(change.path())),
                 change -> directory.read(change.from(), change.entry().length()));
+        if (written != null && !isQuiet() && !shell().json()) {
+            offerUndo(cell, written);
+        }
     }
 
     private Tree source(LocalDirectory directory, Progress progress) {
@@ -204,32 +207,33 @@ public final class ImportCommand extends CopyCommand {
         }
     }
 
-    private void announce(int transactions, Progress progress) {
-        if (transactions <= 1) {
-            return;
+    /** Tells how to undo the import, if the directory keeps a history. */
+    private void offerUndo(TreeCalls cell, CellTree.Revisions written) throws InterruptedException {
+        try {
+            if (cell.call(HistoryApi.listVersions(named(name), false, 1)).isKept()) {
+                console().note("to undo this: " + cell.undoCommand(named(name), written.first() - 1, written.last()));
+            }
+        } catch (LockServiceException unknown) {
+            // The import is done, also in a cell of a release without history.
         }
-        String need = "the changes need " + transactions + " transactions";
-        if (isAtomic) {
-            throw CommandFailure.refused(
-                    "not-atomic",
-                    "nothing was changed: " + need + "; import a smaller directory, or leave out --atomic");
-        }
-        progress.warn(need + ", so the import is not atomic: others can see a part of it");
     }
 
-    /** Returns the revision of the last change. */
-    private static long send(List<Batch> batches, TreeCalls cell, LocalDirectory directory, Progress progress)
+    /** Returns the revisions of the first and the last change. */
+    private static CellTree.Revisions send(
+            List<Batch> batches, TreeCalls cell, LocalDirectory directory, Progress progress)
             throws InterruptedException {
         int all = batches.stream().mapToInt(Batch::size).sum();
         int done = 0;
+        long first = 0;
         long revision = 0;
         try {
             for (Batch batch : batches) {
                 progress.at("writing", done + " of " + all + " changes");
                 revision = batch.send(cell, directory);
+                first = done == 0 ? revision : first;
                 done += batch.size();
             }
-            return revision;
+            return new CellTree.Revisions(first, revision);
         } catch (CommandFailure | LockServiceException failure) {
             if (done > 0) {
                 progress.warn("stopped after " + done + " of " + all + " changes; another import does the rest");

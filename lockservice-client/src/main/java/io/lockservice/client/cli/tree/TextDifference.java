@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Shows how the content of a file would change, as {@code diff -u} does. */
-final class TextDifference {
+public final class TextDifference {
     /** A larger file is not worth reading for a comparison. */
     static final int MOST_BYTES = 8 << 20;
 
@@ -19,7 +19,8 @@ final class TextDifference {
 
     private TextDifference() {}
 
-    static List<String> between(byte[] before, byte[] after) {
+    /** The lines that differ, or only the sizes if a content is no text or too long. */
+    public static List<String> between(byte[] before, byte[] after) {
         List<String> sizes = ofSizes(before.length, after.length);
         if (!isText(before) || !isText(after)) {
             return sizes;

@@ -2,18 +2,20 @@ package io.lockservice.client.cli.tree;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
+import io.lockservice.api.history.Moment;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.HistoryApi;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.Shell;
 import org.jspecify.annotations.Nullable;
 
-/** The requests that an export or import sends to the cell. */
-record TreeCalls(Shell shell, LockServiceClient client) {
-    /** Sends a call. An export or import is one long job, so it waits whenever it exceeds the caller's rate limit. */
-    <T> T call(ApiCall<T> call) throws InterruptedException {
+/** The requests of a command that works on a whole tree. */
+public record TreeCalls(Shell shell, LockServiceClient client) {
+    /** Sends a call. Such a command is one long job, so it waits whenever it exceeds the caller's rate limit. */
+    public <T> T call(ApiCall<T> call) throws InterruptedException {
         while (true) {
             try {
                 return shell.call(client, call);
@@ -41,5 +43,21 @@ record TreeCalls(Shell shell, LockServiceClient client) {
 
     byte[] content(String name) throws InterruptedException {
         return call(NodeApi.readFile(name)).getBytes();
+    }
+
+    /** The content that a file had at a past moment. */
+    public byte[] content(String name, Moment moment) throws InterruptedException {
+        return call(HistoryApi.readVersion(name, moment)).getBytes();
+    }
+
+    /** The command line that rolls a name back in this cell. */
+    public String rollbackCommand(String name, String to) {
+        return "lockctl rollback " + Shell.quoted(name) + " --to " + to
+                + shell.options().cellOption();
+    }
+
+    /** The command line that undoes the changes after the revision {@code before}, but none after {@code last}. */
+    public String undoCommand(String name, long before, long last) {
+        return rollbackCommand(name, before + " --unchanged-since " + last);
     }
 }

@@ -1,0 +1,173 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Name;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.history.FileVersion;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.NodeJson;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.protocol.UtcTime;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The routes of the history of files, and of rollbacks. */
+public final class HistoryApi {
+    /** The most versions in a page. */
+    public static final int MOST_IN_A_PAGE = 1_000;
+
+    private static final String VERSION_REVISION = "Lockservice-Version-Revision";
+
+    /** What all earlier releases say to a route or parameter that they lack. Their codes have other causes too. */
+    private static final List<String> NOT_KNOWN = List.of("there is no such resource", "unknown query parameter");
+
+    private HistoryApi() {}
+
+    public record Rule(String name, int versions, long keepMs, JsonNode json) {
+        public HistoryRule offered() {
+            return new HistoryRule(new Name(name), versions, keepMs);
+        }
+    }
+
+    public record Rules(List<Rule> rules) {}
+
+    /** {@code time} is 0 if it is unknown. */
+    public record Version(
+            String name,
+            String change,
+            String kind,
+            long revision,
+            long time,
+            @Nullable String principal,
+            int length,
+            String checksum,
+            boolean current,
+            boolean hasPrevious,
+            JsonNode json) {
+        public boolean isAfter(Moment moment) {
+            return (moment.isTime() ? time : revision) > moment.value();
+        }
+
+        public FileVersion offered() {
+            FileVersion.Change made = Stream.of(FileVersion.Change.values())
+                    .filter(each -> each.label().equals(change))
+                    .findAny()
+                    .orElse(FileVersion.Change.WRITTEN);
+            return new FileVersion(
+                    new Name(name),
+                    made,
+                    kindOf(kind),
+                    revision,
+                    time,
+                    principal,
+                    length,
+                    NodeJson.checksum(checksum),
+                    current,
+                    hasPrevious);
+        }
+    }
+
+    /** {@code rule} is null if no rule counts for the name. */
+    public record Versions(@Nullable Rule rule, List<Version> versions, String next) implements Page {
+        /** Whether later changes of the name will be kept. */
+        public boolean isKept() {
+            return rule != null && rule.versions() > 0;
+        }
+    }
+
+    /** {@code revision} is that of the version that comes back, or 0. */
+    public record Change(String name, String action, String kind, long revision) {}
+
+    /** A dry run, or one part of a rollback. {@code next} is empty after the last part. */
+    public record Rollback(List<Change> changes, int count, int transactions, long revision, String next) {}
+
+    /** The newest first. With {@code deleted}, only the deletions of files that are still missing. */
+    public static ApiCall<Versions> listVersions(String name, boolean deleted, int limit) {
+        return ApiCall.of(Operation.get(Paths.history(name)), Versions.class)
+                .query("deleted", deleted)
+                .limit(Math.min(limit, MOST_IN_A_PAGE));
+    }
+
+    /** A file as it was. The current content never passes for an old one, even if a proxy drops the query. */
+    public static ApiCall<Buffer> readVersion(String name, Moment moment) {
+        return new ApiCall<>(Operation.get(Paths.file(name)), response -> {
+                    if (response.header(VERSION_REVISION) == null) {
+                        throw Records.lacks("header " + VERSION_REVISION + ", so it may be the current content");
+                    }
+                    return response.body();
+                })
+                .query(field(moment), value(moment));
+    }
+
+    /** The revision that has made the version of a {@link #readVersion}. */
+    public static long revisionOf(Raw<Buffer> version) {
+        return version.response().number(VERSION_REVISION, 0);
+    }
+
+    public static ApiCall<Void> eraseHistory(String name) {
+        return ApiCall.done(Operation.delete(Paths.history(name)));
+    }
+
+    public static ApiCall<Rules> listHistoryRules() {
+        return ApiCall.of(Operation.get(Paths.HISTORY_RULES), Rules.class);
+    }
+
+    /** A {@code keepMs} of 0 is no limit. */
+    public static ApiCall<Rule> setHistoryRule(String name, int versions, long keepMs) {
+        JsonObject body = JsonObject.of("versions", versions, "keepMs", keepMs);
+        return ApiCall.of(Operation.put(Paths.historyRule(name)).json(body), Rule.class);
+    }
+
+    public static ApiCall<Void> removeHistoryRule(String name) {
+        return ApiCall.done(Operation.delete(Paths.historyRule(name)));
+    }
+
+    /** The dry run of {@link #rollBack}. */
+    public static ApiCall<Rollback> planRollback(String name, Moment to, @Nullable Long unchangedSince) {
+        JsonObject body = body(to, unchangedSince).put("dryRun", true);
+        return ApiCall.of(Operation.query(Paths.rollback(name)).json(body), Rollback.class);
+    }
+
+    /** One transaction of a rollback. {@code after} is the {@code next} of the part before, or empty. */
+    public static ApiCall<Rollback> rollBack(
+            String name, Moment to, long unchangedSince, boolean inParts, String after) {
+        JsonObject body = body(to, unchangedSince).put("inParts", inParts);
+        return ApiCall.of(
+                Operation.post(Paths.rollback(name)).json(after.isEmpty() ? body : body.put("after", after)),
+                Rollback.class);
+    }
+
+    /** The failure of one of these calls, in plain words if the replica is of a release without history. */
+    public static LockServiceException explained(LockServiceException failure) {
+        return NOT_KNOWN.stream().anyMatch(Refusal.of(failure).detail()::startsWith)
+                ? new LockServiceException(
+                        ProblemCode.REPLICA_TOO_OLD.label(),
+                        "this replica is too old to keep a history of files; upgrade the cell, and finish the upgrade",
+                        failure)
+                : failure;
+    }
+
+    /** The kind with this label. One of a newer cell counts as a file. */
+    public static NodeKind kindOf(String label) {
+        return label.equals(NodeKind.DIRECTORY.label()) ? NodeKind.DIRECTORY : NodeKind.FILE;
+    }
+
+    private static JsonObject body(Moment to, @Nullable Long unchangedSince) {
+        JsonObject body = JsonObject.of(field(to), value(to));
+        return unchangedSince == null ? body : body.put("unchangedSince", unchangedSince);
+    }
+
+    private static String field(Moment moment) {
+        return moment.isTime() ? "time" : "revision";
+    }
+
+    private static Object value(Moment moment) {
+        return moment.isTime() ? UtcTime.format(moment.value()) : moment.value();
+    }
+}

@@ -1,0 +1,121 @@
+package io.lockservice.client.history;
+
+import io.lockservice.api.history.FileVersion;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.HistoryApi;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.protocol.Checked;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The earlier versions of a cell's files. It needs no session. Thread-safe.
+ *
+ * <p>Futures complete as {@link LockServiceClient} describes. They fail with {@code version-gone} if a version is not kept, and with
+ * {@code replica-too-old} in a cell of a release without history.
+ */
+public final class History {
+    private final LockServiceClient client;
+
+    private History(LockServiceClient client) {
+        this.client = client;
+    }
+
+    /** The history of the cell of {@code client}. */
+    public static History of(LockServiceClient client) {
+        return new History(client);
+    }
+
+    /** Up to {@code limit} versions of a file, or changes at and below a directory, the newest first. The node may have been deleted. */
+    public Pending<List<FileVersion>> versions(String name, int limit) {
+        return list(name, false, limit);
+    }
+
+    /** Up to {@code limit} deletions of files at and below {@code name} that are still missing, the newest first. */
+    public Pending<List<FileVersion>> deletedFiles(String name, int limit) {
+        return list(name, true, limit);
+    }
+
+    /** The content that a file had at {@code moment}. Fails with {@code no-such-node} if it did not exist then. */
+    public Pending<byte[]> read(String name, Moment moment) {
+        return send(HistoryApi.readVersion(checked(name), moment)).map(Buffer::getBytes);
+    }
+
+    /** Finds what would give a file, or all that is at and below a directory, the contents of the moment {@code to}. Changes nothing. */
+    public Pending<Rollback> planRollback(String name, Moment to) {
+        return plan(name, to, null);
+    }
+
+    /** Same as {@link #planRollback(String, Moment)}, but fails with {@code generation-mismatch} if it would undo a change after this revision. */
+    public Pending<Rollback> planRollback(String name, Moment to, long unchangedSince) {
+        return plan(name, to, unchangedSince);
+    }
+
+    /** Drops all earlier versions of a file for good. Its current content stays. Needs the right {@code change}. */
+    public Pending<Void> erase(String name) {
+        return send(HistoryApi.eraseHistory(checked(name)));
+    }
+
+    /** The rules for the names that the caller may read. */
+    public Pending<List<HistoryRule>> rules() {
+        return send(HistoryApi.listHistoryRules())
+                .map(all -> all.rules().stream().map(HistoryApi.Rule::offered).toList());
+    }
+
+    /**
+     * Sets how much history each file at and below {@code name} keeps. Needs the right {@code change}.
+     *
+     * @param versions how many earlier versions; 0 keeps none
+     * @param keep how long a version stays after it was replaced; zero for no limit
+     */
+    public Pending<HistoryRule> setRule(String name, int versions, Duration keep) {
+        if (keep.isNegative()) {
+            throw new IllegalArgumentException("keep must be positive, or zero for no limit, not " + keep);
+        }
+        long keepMs = keep.isZero() ? 0 : Math.max(1, Checked.wait(keep).toMillis());
+        return send(HistoryApi.setHistoryRule(checked(name), versions, keepMs)).map(HistoryApi.Rule::offered);
+    }
+
+    /** Removes the rule of exactly this name, so that the one above it counts. Fails with {@code not-found} if there is none. */
+    public Pending<Void> removeRule(String name) {
+        return send(HistoryApi.removeHistoryRule(checked(name)));
+    }
+
+    private Pending<List<FileVersion>> list(String name, boolean deleted, int limit) {
+        return Pages.atMost(
+                        limit,
+                        this::send,
+                        HistoryApi.listVersions(checked(name), deleted, limit),
+                        HistoryApi.Versions::versions)
+                .map(all -> all.stream().map(HistoryApi.Version::offered).toList());
+    }
+
+    private Pending<Rollback> plan(String name, Moment to, @Nullable Long unchangedSince) {
+        return send(HistoryApi.planRollback(checked(name), to, unchangedSince))
+                .map(plan -> new Rollback(this, name, to, plan));
+    }
+
+    <T> Pending<T> send(ApiCall<T> call) {
+        Pending<T> sent = client.call(call);
+        return new Pending<>(
+                sent.future()
+                        .recover(failure -> Future.failedFuture(
+                                failure instanceof LockServiceException refusal
+                                        ? HistoryApi.explained(refusal)
+                                        : failure)),
+                sent::cancel);
+    }
+
+    /** The cell judges a name. But one with another beginning would make the path of another route. */
+    private static String checked(String name) {
+        return name.startsWith("/ls/") ? name : Checked.nodeName("a history", name);
+    }
+}

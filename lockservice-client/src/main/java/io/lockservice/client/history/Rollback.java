@@ -1,0 +1,106 @@
+package io.lockservice.client.history;
+
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.history.Moment;
+import io.lockservice.api.history.RollbackStep;
+import io.lockservice.client.Pending;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.HistoryApi;
+import io.lockservice.client.calls.Pages;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/**
+ * The plan of a rollback, from {@link History#planRollback}. A commit is an ordinary write, by compare-and-swap: it fails with
+ * {@code generation-mismatch} if it would undo a change that was made after the plan. Thread-safe.
+ */
+public final class Rollback {
+    private final History history;
+    private final String name;
+    private final Moment to;
+    private final HistoryApi.Rollback plan;
+    private final AtomicInteger committed = new AtomicInteger();
+
+    /**
+     * What happens to one node.
+     *
+     * @param name the node's whole name
+     * @param action with {@code KEEP}, the node did not exist then, but stays: its lock is in use, or it has children that stay
+     * @param kind whether it is a file or a directory
+     * @param revision of the version that comes back; 0 if none does
+     */
+    public record Change(String name, RollbackStep.Action action, NodeKind kind, long revision) {}
+
+    Rollback(History history, String name, Moment to, HistoryApi.Rollback plan) {
+        this.history = history;
+        this.name = name;
+        this.to = to;
+        this.plan = plan;
+    }
+
+    /** The first 1,000 changes. */
+    public List<Change> changes() {
+        return plan.changes().stream()
+                .map(each ->
+                        new Change(each.name(), action(each.action()), HistoryApi.kindOf(each.kind()), each.revision()))
+                .toList();
+    }
+
+    /** The number of all nodes that are created, updated or deleted. */
+    public int count() {
+        return plan.count();
+    }
+
+    /** Whether all changes fit into one transaction. */
+    public boolean isAtomic() {
+        return plan.transactions() <= 1;
+    }
+
+    /** The cell's revision at the time of this plan. A rollback to it undoes this one. */
+    public long revision() {
+        return plan.revision();
+    }
+
+    /**
+     * Makes all changes or none.
+     *
+     * @return the revision after them. Fails with {@code cannot-roll-back} unless the plan {@link #isAtomic}
+     */
+    public Pending<Long> commit() {
+        return send(false);
+    }
+
+    /**
+     * Makes the changes in as many transactions as they need. If it fails or is cancelled, the earlier ones stay: see {@link #committed}.
+     *
+     * @return the revision after the last one
+     */
+    public Pending<Long> commitInParts() {
+        return send(true);
+    }
+
+    /** How many changes the cell has confirmed so far. */
+    public int committed() {
+        return committed.get();
+    }
+
+    private Pending<Long> send(boolean inParts) {
+        return Pages.follow(history::send, part(inParts, ""), done -> {
+                    committed.addAndGet(done.count());
+                    return done.next().isEmpty() ? null : part(inParts, done.next());
+                })
+                .map(HistoryApi.Rollback::revision);
+    }
+
+    private ApiCall<HistoryApi.Rollback> part(boolean inParts, String after) {
+        return HistoryApi.rollBack(name, to, plan.revision(), inParts, after);
+    }
+
+    private static RollbackStep.Action action(String label) {
+        return Stream.of(RollbackStep.Action.values())
+                .filter(each -> each.label().equals(label))
+                .findAny()
+                .orElse(RollbackStep.Action.UPDATE);
+    }
+}

@@ -1,0 +1,306 @@
+package io.lockservice.client.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.lockservice.client.Session;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code history}, {@code cat --revision}, {@code diff} and {@code rollback}. In command lines and outputs, ~ is the test's directory. */
+@LockServiceTest(replicas = 1)
+@Timeout(120)
+class HistoryCommandsTest {
+    private static final Pattern WORD = Pattern.compile("(?<=')[^' ][^']*(?=')|[^' ]+");
+
+    private final LockServiceCell cell;
+    private String top = "";
+
+    HistoryCommandsTest(LockServiceCell cell) {
+        this.cell = cell;
+    }
+
+    @BeforeEach
+    void chooseDirectory(TestInfo test) {
+        top = "/ls/test/config/" + test.getTestMethod().orElseThrow().getName();
+    }
+
+    private String[] words(String line) {
+        return WORD.matcher(line.replace("~", top) + " --timeout 60")
+                .results()
+                .map(MatchResult::group)
+                .toArray(String[]::new);
+    }
+
+    private Ran run(String line) {
+        Ran ran = Ran.of(cell.urls(), "", words(line));
+        return new Ran(ran.status(), ran.out().replace(top, "~"), ran.err().replace(top, "~"));
+    }
+
+    /** Returns the revision. */
+    private long put(String path, String content) {
+        return Ran.of(cell.urls(), content, words("put --json -p '~/" + path + "'"))
+                .done()
+                .json()
+                .path("modifiedRevision")
+                .asLong();
+    }
+
+    /** The lines before the summary. */
+    private List<String> changes(String line) {
+        return run(line)
+                .succeeded()
+                .out()
+                .lines()
+                .takeWhile(each -> !each.contains("; "))
+                .toList();
+    }
+
+    private static String undoIn(String output) {
+        return output.replaceFirst("(?s).*to undo this: lockctl ", "").strip();
+    }
+
+    @Test
+    void theCommandsOfTheManualPrintWhatItShows() throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "using", "history.md"));
+        List<MatchResult> commands = Pattern.compile(
+                        "(?ms)^\\$ (?:echo '([^']*)' \\| )?lockctl (.*?)\n(.*?)^(?:\n|```)")
+                .matcher(page)
+                .results()
+                .toList();
+        assertTrue(commands.size() > 10, "the page was not read");
+        try (LockServiceCell fresh = LockServiceCell.builder().replicas(1).start()) {
+            for (MatchResult command : commands) {
+                Ran ran = Ran.of(fresh.urls(), command.group(1) + "\n", words(command.group(2)));
+                assertEquals(
+                        comparable(command.group(3)), comparable(ran.succeeded().out()), command.group(2));
+            }
+        }
+    }
+
+    private static String comparable(String output) {
+        return output.replace("/ls/test", "/ls/local")
+                .replaceAll("\\S+T\\S+Z", "a time")
+                .replaceAll("(?<=\\S) +", " ");
+    }
+
+    @Test
+    void aBadImportIsUndoneByTheCommandThatItPrints(@TempDir Path local) throws IOException {
+        put("a b/changed", "old\n");
+        put("a b/gone/file", "gone\n");
+        LocalFiles.write(local, "changed", "new\n".getBytes(UTF_8));
+        LocalFiles.write(local, "added/file", new byte[0]);
+        String undo =
+                undoIn(run("import --prune " + local + " '~/a b'").succeeded().err());
+
+        assertEquals(
+                List.of(
+                        "delete  ~/a b/added/file",
+                        "delete  ~/a b/added/",
+                        "update  ~/a b/changed",
+                        "    @@ -1,1 +1,1 @@",
+                        "    -new",
+                        "    +old",
+                        "create  ~/a b/gone/",
+                        "create  ~/a b/gone/file"),
+                changes(undo + " --dry-run"));
+        assertEquals(List.of(), changes(undo + " --dry-run --quiet"));
+        assertFalse(run(undo + " -n --quiet --json").done().out().contains("old"));
+
+        String redo = undoIn(
+                run(undo + " --atomic --cell " + cell.urls()[0]).succeeded().out());
+        assertTrue(redo.endsWith(" --cell " + cell.urls()[0]), redo);
+        assertEquals("old\ngone\n", run("cat '~/a b/changed' '~/a b/gone/file'").out());
+        JsonNode redone = run(redo + " --json").succeeded().json();
+        assertEquals(5, redone.path("count").asInt());
+        assertEquals(List.of(), changes("import --prune " + local + " '~/a b'"));
+
+        put("a b/changed", "theirs");
+        run(redone.path("undo").asText().replace("lockctl ", "")).failed(1, "(generation-mismatch)");
+        assertFalse(
+                run("import " + local + " /ls/local/plain").succeeded().err().contains("undo"));
+    }
+
+    @Test
+    void aDiffShowsTheLastChangeOrAllBetweenTwoMoments() {
+        long first = put("a", "1\n");
+        long second = put("a", "2\n");
+        put("brief", "");
+        run("rm ~/brief").done();
+        long third = put("b", "b\n");
+        run("rm ~/a").done();
+
+        List<String> update = List.of("update  ~/a", "    @@ -1,1 +1,1 @@", "    -1", "    +2");
+        assertEquals(update, changes("diff ~/a --to " + third));
+        assertEquals(update, changes("diff ~ --stale --from " + first + " --to " + second));
+        assertEquals(List.of("delete  ~/a", "-2"), withoutRanges("diff ~"));
+        assertEquals(List.of("delete  ~/a", "-1", "create  ~/b", "+b"), withoutRanges("diff ~ --from " + first));
+        assertEquals(List.of("delete  ~/b", "-b"), withoutRanges("diff ~ --from " + third + " --to " + second));
+        JsonNode same = run("diff ~/b --json --from " + third).done().json();
+        assertEquals(third, same.at("/from/revision").asLong());
+        assertEquals(0, same.path("changes").size());
+        run("diff ~ --from 999999999").failed(2, "has not reached");
+
+        run("history erase ~/a").done();
+        for (String line : List.of("diff ~ --from ", "rollback ~ --to ", "cat ~/a --revision ")) {
+            run(line + first).failed(1, "'~/a'").failed(1, "(version-gone)");
+        }
+    }
+
+    private List<String> withoutRanges(String line) {
+        return changes(line).stream()
+                .filter(each -> !each.contains("@@"))
+                .map(String::strip)
+                .toList();
+    }
+
+    @Test
+    void aListSaysWhatItLacks() {
+        put("a", "1");
+        put("b", "2");
+        run("rm ~/a").done();
+        Ran few = run("history ~/ --limit 2").succeeded();
+        assertEquals(3, few.out().lines().count());
+        assertTrue(few.err().contains("a larger --limit"), few::toString);
+        JsonNode deleted = run("history ~ --deleted --json --stale").done().json();
+        assertEquals(List.of("~/a"), deleted.path("versions").findValuesAsText("name"));
+        assertEquals(20, deleted.at("/rule/versions").asInt());
+
+        run("put /ls/local/without").done();
+        assertTrue(run("history /ls/local/without").succeeded().err().contains("keeps no history"));
+        run("diff /ls/local/without").failed(1, "keeps no history");
+        run("history ~/never").failed(1, "(no-such-node)");
+        run("history keep ~ --inherit").failed(1, "there is no history rule");
+    }
+
+    @Test
+    void aTimeThatStatPrintsMeansThatVersion() {
+        long revision = put("a", "\u0000one");
+        String time = run("stat ~/a --json").json().path("modifiedAt").asText();
+        Ran cat = run("cat ~/a --revision " + time).succeeded();
+        assertEquals("\u0000one", cat.out());
+        assertTrue(cat.err().contains("--revision means " + time), cat::toString);
+        JsonNode json = run("cat ~/a --json --revision " + time).done().json();
+        assertEquals(revision, json.path("revision").asLong());
+        assertEquals("\u0000one", json.path("content").asText());
+        assertTrue(run("history ~/a").done().out().contains(time));
+        assertTrue(
+                run("rollback ~ --to " + time).succeeded().out().matches("no differences; .* back to " + time + "\n"));
+        run("rollback ~ --to " + revision + " --unchanged-since 999999999").failed(1, "is from another cell");
+    }
+
+    @Test
+    void oldContentsDoNotControlTheTerminal() {
+        long evil = put("a", "\u001b[31m\u009b2J\u001b]0;title\u0007\n");
+        put("a", "plain\n");
+        for (String line : List.of("diff ~/a", "rollback ~/a -n --to " + evil)) {
+            for (String out : List.of(
+                    run(line).succeeded().out(),
+                    run(line + " --json").succeeded().out())) {
+                assertTrue(out.contains("title"), out);
+                assertTrue(out.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c)), out);
+            }
+        }
+    }
+
+    @Test
+    void aNewerFileWhoseLockIsInUseStays(Session session) throws InterruptedException {
+        long before = put("a", "");
+        put("held", "");
+        session.call(LockApi.acquireLock(top + "/held")).await();
+        Ran ran = run("rollback ~ --to " + before).succeeded();
+        assertTrue(ran.err().contains("not deleted: ~/held"), ran::toString);
+        assertEquals("a\nheld\n", run("ls ~").out());
+    }
+
+    @Test
+    void aLargeRollbackSaysFirstThatItIsNotAtomic() {
+        long full = 0;
+        for (int i = 0; i < 5; i++) {
+            full = put("f" + i, "x".repeat(250 << 10));
+        }
+        run("rm -r ~").done();
+        String line = "rollback ~ --to " + full;
+        run(line + " --atomic").failed(1, "need 2 transactions");
+        Ran.interrupted(cell.urls(), "is not atomic", () -> put("f4", "theirs"), words(line))
+                .failedAfterWaiting(1, "(generation-mismatch)");
+        assertEquals("f4\n", run("ls ~").out());
+
+        run("rm -r ~").done();
+        JsonNode done = run(line + " --json").succeeded().json();
+        assertEquals(2, done.path("transactions").asInt());
+        assertEquals(6, done.path("created").asInt());
+        assertEquals(List.of(), changes("diff ~ --from " + full));
+    }
+
+    @Test
+    void aRollbackThatStopsSaysHowFarItGot() {
+        try (LockServiceCell small = LockServiceCell.builder()
+                .replicas(1)
+                .setting("quotas.nodes", 10)
+                .start()) {
+            String big = "x".repeat(250 << 10);
+            for (int i = 0; i < 5; i++) {
+                Ran.of(small.urls(), big, words("put -p ~/f" + i)).done();
+            }
+            Ran.of(small.urls(), "", words("rm -r ~")).done();
+            Ran.of(small.urls(), "", words("mkdir -p /ls/local/a/b/c")).succeeded();
+            Ran stopped = Ran.of(small.urls(), "", words("rollback ~ --to 5"))
+                    .failedAfterWaiting(1, "stopped after 5 of 6 changes");
+
+            Ran.of(small.urls(), "", words("rm -r /ls/local/a")).done();
+            String rest = stopped.err().split("`lockctl |`", -1)[1];
+            assertTrue(Ran.of(small.urls(), "", words(rest)).succeeded().out().contains("1 created"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            history ~                | 404 | {"code":"not-found","detail":"there is no such resource; GET"}           | too old
+            history keep ~ --inherit | 404 | {"code":"not-found","detail":"there is no such resource; GET"}           | too old
+            rollback ~ --to 1        | 404 | {"code":"not-found","detail":"there is no such resource; GET"}           | too old
+            cat ~ --revision 1       | 400 | {"code":"bad-request","detail":"unknown query parameter 'revision'; no"} | too old
+            cat ~ --revision 1       | 200 | {"current":true}                                                         | may be the current
+            """)
+    void aReplicaWithoutHistoryIsExplained(String line, int status, String reply, String words) throws IOException {
+        HttpServer replica = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        replica.createContext("/", exchange -> {
+            exchange.getResponseHeaders().add("Lockservice-Replica", "1");
+            exchange.sendResponseHeaders(status, 0);
+            exchange.getResponseBody().write(reply.getBytes(UTF_8));
+            exchange.close();
+        });
+        replica.start();
+        try {
+            Ran.with(
+                            Map.of(),
+                            "",
+                            words(line + " --cell http://127.0.0.1:"
+                                    + replica.getAddress().getPort()))
+                    .failed(1, words);
+        } finally {
+            replica.stop(0);
+        }
+    }
+}
