@@ -11,10 +11,12 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.api.Stat;
 import io.lockservice.api.history.RollbackStep;
 import io.lockservice.cell.write.NodeWrites;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonObject;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -59,13 +61,27 @@ final class RollbackResourceTest extends ResourceTest {
     @Test
     void aRollbackInPartsEndsAlthoughSomebodyUndoesEachPart() {
         Reply plan = new Reply.RollbackPlan(List.of(STEP), 1, 2, 2);
-        Stat stat = new Stat(FILE.path(), NodeKind.FILE, false, null, 3, 3, 0, 0, 0, 0, 0, 0, 3, 42);
-        Reply done = new Reply.Transacted(true, List.of(new Reply.Written(stat, false)));
+        Reply done = new Reply.Transacted(true, List.of(new Reply.Written(file(FILE.path(), 0), false)));
         JsonObject body = JsonObject.of("inParts", true);
         for (int part = 0; part < 2; part++) {
             body.put("after", rollBack(body, plan, done).getString("next"));
         }
         assertEquals("generation-mismatch", rollBack(body, plan, done).getString("code"));
+    }
+
+    /** Two requests a second need minutes to pay for this transaction. */
+    @Test
+    void eachOperationCountsAgainstTheRate() {
+        Settings slow = Settings.DEFAULT.with(Setting.QUOTAS_PRINCIPAL_REQUESTS, 2);
+        Reply plan = new Reply.RollbackPlan(Collections.nCopies(500, STEP), 500, 500, 1);
+        Reply done = new Reply.Transacted(true, List.of(new Reply.Written(file(FILE.path(), 0), false)));
+        try (HttpApiFixture limited = new HttpApiFixture(slow, HttpSettings.Timeouts.DEFAULT)) {
+            limited.replica.answer(call -> call.request() instanceof Request.PlanRollback ? plan : done);
+            String path = "/v1/rollback/ls/local/config";
+            assertEquals(200, limited.send("POST", path, "{\"revision\":3}").status());
+            assertEquals(429, limited.send("POST", path, "{\"revision\":3}").status());
+            assertEquals(2, limited.replica.calls());
+        }
     }
 
     @Test
