@@ -151,7 +151,8 @@ final class HistoryContractTest extends ContractTest {
                         .equals(then));
         write(file, "two");
         String time = DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(then.withOffsetSameInstant(ZoneOffset.ofHours(2)));
-        for (String each : List.of(time, time.replace("+", "%2B"), time.replace("T", "%20"))) {
+        for (String each :
+                List.of(time, time.replace("+", "%2B"), time.replace("T", "%20"), time.replace("+02:00", "+0200"))) {
             assertEquals("one", get(file(file) + "?time=" + each).text(), each);
         }
         assertEquals(200, rollBack(file, JsonObject.of("time", time)).status());

@@ -41,9 +41,15 @@ public final class Moments {
         return Moment.ofTime(ms);
     }
 
-    /** Negative if {@code text} is no time. RFC 3339 allows a space for the T, and a query makes one of the zone's plus. */
+    /**
+     * Negative if {@code text} is no time. RFC 3339 allows a space for the T, {@code date +%z} writes no colon, and a query turns the
+     * zone's plus into a space.
+     */
     private static long parse(String text) {
-        String strict = text.strip().replaceFirst("^(.{10}) ", "$1T").replaceFirst(" (\\d\\d:\\d\\d)$", "+$1");
+        String strict = text.strip()
+                .replaceFirst("^(.{10}) ", "$1T")
+                .replaceFirst("([+ -]\\d\\d)(\\d\\d)$", "$1:$2")
+                .replaceFirst(" (\\d\\d:\\d\\d)$", "+$1");
         try {
             return OffsetDateTime.parse(strict).toInstant().toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException invalid) {
