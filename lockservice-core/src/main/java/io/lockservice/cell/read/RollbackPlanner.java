@@ -42,7 +42,7 @@ final class RollbackPlanner {
     private final Request.PlanRollback request;
     private final String principal;
 
-    /** Children come before their parents. */
+    /** Children come before their parents. A deletion is followed by the creation of what gets its name. */
     private final List<RollbackStep> deletions = new ArrayList<>();
 
     /** Parents come before their children. */
@@ -91,7 +91,7 @@ final class RollbackPlanner {
             return new Problem(
                     ProblemCode.NO_SUCH_NODE, "there is no node '" + top + "', and it has no history; check the name");
         } else if (!hasNamesBelow
-                && (node == null || !node.isDirectory())
+                && (node == null || (!node.isDirectory() && node.childCount() == 0))
                 && (then == null || then.kind() != NodeKind.DIRECTORY)) {
             return null;
         }
@@ -181,13 +181,18 @@ final class RollbackPlanner {
                     "'" + name + "' had ACLs that it would not have now, and a rollback sets none; "
                             + (isUpdate ? "" : "create it empty, ") + "give it its ACLs, then try again");
         }
-        writes.addFirst(new RollbackStep(
+        RollbackStep step = new RollbackStep(
                 name,
                 isUpdate ? Action.UPDATE : Action.CREATE,
                 then.kind(),
                 then.since().revision(),
                 node != null && isUpdate ? versionOf(node) : null,
-                then.kind() == NodeKind.FILE ? then.content() : null));
+                then.kind() == NodeKind.FILE ? then.content() : null);
+        if (now.kind() == null || isUpdate) {
+            writes.addFirst(step);
+        } else {
+            deletions.add(step);
+        }
         return null;
     }
 
@@ -200,7 +205,7 @@ final class RollbackPlanner {
         RollbackStep step = new RollbackStep(
                 node.name(), stays ? Action.KEEP : Action.DELETE, node.kind(), 0, versionOf(node), null);
         (stays ? kept : deletions).add(step);
-        if (!stays) {
+        if (!stays && then.kind() == null) {
             deletedChildren.merge(Check.present(node.name().parent(), "the root never changes"), 1, Integer::sum);
         }
         return !stays;
@@ -229,18 +234,26 @@ final class RollbackPlanner {
         int inFirst = 0;
         int steps = 0;
         long bytes = 0;
-        for (RollbackStep step : all) {
-            long size = ReplySize.of(step);
-            if (transactions == 0 || steps == MOST_IN_A_TRANSACTION || bytes + size > ReplySize.PAGE_BYTES) {
+        for (int next = 0; next < all.size(); ) {
+            // The steps of one name stay together, because the deletion can push out the version that the creation
+            // needs.
+            boolean isPair = next + 1 < all.size()
+                    && all.get(next).name().equals(all.get(next + 1).name());
+            List<RollbackStep> ofName = all.subList(next, next + (isPair ? 2 : 1));
+            next += ofName.size();
+            long size = ofName.stream().mapToLong(ReplySize::of).sum();
+            if (transactions == 0
+                    || steps + ofName.size() > MOST_IN_A_TRANSACTION
+                    || bytes + size > ReplySize.PAGE_BYTES) {
                 transactions++;
                 steps = 0;
                 bytes = 0;
             }
-            steps++;
+            steps += ofName.size();
             bytes += size;
-            inFirst += transactions == 1 ? 1 : 0;
-            if (listed.size() < MOST_LISTED) {
-                listed.add(transactions == 1 ? step : step.withoutContent());
+            inFirst = transactions == 1 ? steps : inFirst;
+            for (int i = 0; i < ofName.size() && listed.size() < MOST_LISTED; i++) {
+                listed.add(transactions == 1 ? ofName.get(i) : ofName.get(i).withoutContent());
             }
         }
         kept.stream().limit(MOST_LISTED - listed.size()).forEach(listed::add);
