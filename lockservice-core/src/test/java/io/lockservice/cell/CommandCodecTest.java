@@ -125,7 +125,8 @@ class CommandCodecTest {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             commands.add(
-                    switch (i % 18) {
+                    switch (i % 19) {
+                        case 17 -> new Command.ForgetVersions(values.list(values::position));
                         case 16 -> new Command.RemoveEmptied(values.name(), values.number());
                         case 15 -> new Command.SetTime(values.number());
                         case 0 -> new Command.StartEpoch(i, values.number());

@@ -25,6 +25,8 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,8 @@ final class LeaksTest {
 
     @Test
     void refusalsAreTheSameWhetherANameExistsOrNot() {
+        teams.may(OPERATOR, new Request.SetHistoryRule(new HistoryRule(name("project/plan"), 9, 0)));
+        teams.may(A, write("project/plan", "2"));
         teams.may(A, set("project/plan", "managers", "managers", A));
         List<Function<String, Request>> requests = List.of(
                 Teams::read,
@@ -101,6 +105,12 @@ final class LeaksTest {
                 each -> set(each, B, B, B),
                 each -> acquire(each, SHARED, 0),
                 each -> new Request.GetLock(name(each)),
+                each -> new Request.ListVersions(name(each), false, 9, null),
+                each -> new Request.ReadVersion(name(each), Moment.ofRevision(teams.cell.machine.revision())),
+                each -> new Request.PlanRollback(name(each), Moment.ofRevision(1), null, false),
+                each -> new Request.SetHistoryRule(new HistoryRule(name(each), 1, 0)),
+                each -> new Request.RemoveHistoryRule(name(each)),
+                each -> new Request.EraseHistory(name(each)),
                 each -> new Request.ListDescendants(name(each), "", true, 9, ""),
                 each -> new Request.TestAcl(name(each), B, null),
                 each -> new Request.TestAcl(name(each), A, null),

@@ -19,8 +19,11 @@ import io.lockservice.api.TraceId;
 import io.lockservice.api.codec.RequestCodec;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Node;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
@@ -65,6 +68,7 @@ public final class RandomCalls {
 
     private final SplittableRandom random;
     private final StateMachine machine;
+    private final boolean hasHistory;
     private final List<Name> names = new ArrayList<>();
     private final List<Supplier<Request.Write>> writes = new ArrayList<>();
     private final Set<String> operators = new HashSet<>(Set.of("carol"));
@@ -75,6 +79,12 @@ public final class RandomCalls {
 
     /** Reads {@code machine} for values that calls must name, such as generations. */
     public RandomCalls(SplittableRandom random, StateMachine machine) {
+        this(random, machine, false);
+    }
+
+    /** If it {@code hasHistory}, some calls read the history, and change it once the cell has the feature. */
+    RandomCalls(SplittableRandom random, StateMachine machine, boolean hasHistory) {
+        this.hasHistory = hasHistory;
         this.random = random;
         this.machine = machine;
         while (names.size() < 3) {
@@ -103,6 +113,9 @@ public final class RandomCalls {
         weigh(3, this::openHandle);
         weigh(1, () -> new Request.CloseHandle(handle()));
         weigh(2, this::transaction);
+        if (hasHistory) {
+            weigh(3, () -> machine.level().has(Feature.HISTORY) ? changeHistory() : writeFile());
+        }
     }
 
     private void weigh(int usual, Supplier<Request.Write> write) {
@@ -144,6 +157,9 @@ public final class RandomCalls {
     public ClientCall read() {
         own = session();
         int limit = any(List.of(1, 100, 100));
+        if (hasHistory && oneIn(4)) {
+            return call(readHistory(limit));
+        }
         return call(
                 switch (random.nextInt(15)) {
                     case 0 ->
@@ -167,6 +183,31 @@ public final class RandomCalls {
                     case 13 -> new Request.CheckAcls(maybe(4, this::name));
                     default -> new Request.Transaction(some(2, this::guardOfState), some(2, this::reading), List.of());
                 });
+    }
+
+    private Request readHistory(int limit) {
+        Moment moment = oneIn(3)
+                ? Moment.ofTime(Math.max(0, machine.timeMs() - random.nextInt(100)))
+                : Moment.ofRevision(oneIn(100) ? Long.MAX_VALUE : position().revision());
+        return switch (random.nextInt(7)) {
+            case 0 -> new Request.ListHistoryRules();
+            case 1, 2 -> new Request.ListVersions(anyName(), oneIn(4), limit, maybe(4, this::position));
+            case 3, 4 -> new Request.ReadVersion(anyName(), moment);
+            default ->
+                new Request.PlanRollback(
+                        anyName(), moment, maybe(3, () -> position().revision()), oneIn(4));
+        };
+    }
+
+    private Request.Write changeHistory() {
+        Name name = oneIn(4) ? machine.root() : anyName();
+        return switch (random.nextInt(4)) {
+            case 0 -> new Request.RemoveHistoryRule(name);
+            case 1 -> new Request.EraseHistory(anyName());
+            default ->
+                new Request.SetHistoryRule(new HistoryRule(
+                        name, any(List.of(0, 1, 3, 20, HistoryRule.MAX_VERSIONS + 1)), oneIn(2) ? 0 : number(100)));
+        };
     }
 
     private ClientCall call(Request request) {

@@ -100,7 +100,12 @@ final class RandomChunksTest {
                         new Request.GetStat(name, false),
                         new Request.ListChildren(name, 100, ""),
                         new Request.ListDescendants(name, "", false, 1_000, ""),
-                        new Request.GetLock(name)))
+                        new Request.GetLock(name),
+                        new Request.ListVersions(name, false, 1_000, null)))
+                // The order of the changes decides which versions a full heap drops.
+                .filter(read -> !(read instanceof Request.ListVersions)
+                        || (machine.heapLimitBytes() == 0
+                                && machine.pastVersions().size() > 0))
                 .map(ClientCall::of)
                 .toList();
     }
@@ -115,6 +120,12 @@ final class RandomChunksTest {
         } else if (reply instanceof Reply.Descendants page) {
             return page.descendants().stream()
                     .map(each -> text(each.stat()))
+                    .toList()
+                    .toString();
+        } else if (reply instanceof Reply.Versions page) {
+            return page.versions().stream()
+                    .map(each -> each.name() + " " + each.change() + " " + each.principal())
+                    .sorted()
                     .toList()
                     .toString();
         } else if (reply instanceof Reply.LockState lock) {

@@ -2,6 +2,7 @@ package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
+import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** Draws a log from a seed: {@link RandomCalls}, and all commands that a leader issues itself, also those that come too late. */
 public final class RandomCommands {
@@ -34,6 +36,7 @@ public final class RandomCommands {
     private final boolean isFoundedClosed;
     private final boolean hasTimes;
     private final boolean hasHeapLimit;
+    private final boolean hasHistory;
     private long incarnation = 1;
     private long lastCallId;
 
@@ -46,11 +49,13 @@ public final class RandomCommands {
         this.machine = machine;
         this.chunkSize = chunkSize;
         random = new SplittableRandom(seed);
-        calls = new RandomCalls(random, machine);
+        // The seed itself decides, so that the seeds which tests name keep their logs.
+        hasHistory = seed % 2 != 0 && seed % 3 != 0;
+        calls = new RandomCalls(random, machine, hasHistory);
         chunkEvery = 2 + random.nextInt(8);
         expireEvery = 1 + random.nextInt(6);
         isFoundedClosed = oneIn(2);
-        hasTimes = !oneIn(3);
+        hasTimes = !oneIn(3) || hasHistory;
         hasHeapLimit = oneIn(3);
     }
 
@@ -74,6 +79,11 @@ public final class RandomCommands {
             return chunk;
         } else if (chunkSize > 0 && oneIn(machine.pendingWork().chunkSize() == 0 ? 30 : 300)) {
             return new Command.Continue(chunkSize + random.nextInt(2), random.nextInt(100));
+        }
+        if (hasHistory && oneIn(40)) {
+            return machine.level().has(Feature.HISTORY)
+                    ? forgetVersions()
+                    : new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT));
         }
         StateMachine.Emptied emptied = machine.emptiedAfter(null);
         if (emptied != null && oneIn(10)) {
@@ -109,6 +119,14 @@ public final class RandomCommands {
                 new Command.AcknowledgeEvents(
                         Map.of(session, Math.max(0, machine.lastSessionEvent(session) + 1 - random.nextInt(4))));
         };
+    }
+
+    /** The last one may be gone, or may never have existed. */
+    private Command forgetVersions() {
+        Stream<EventPosition> kept =
+                machine.pastVersions().byAge().keySet().stream().filter(each -> oneIn(5));
+        return new Command.ForgetVersions(Stream.concat(kept, Stream.of(new EventPosition(machine.revision(), 1)))
+                .toList());
     }
 
     private Command startEpoch() {

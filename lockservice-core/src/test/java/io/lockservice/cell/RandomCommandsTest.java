@@ -17,7 +17,7 @@ import io.lockservice.api.codec.Coverage;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.SealedTypes;
 import io.lockservice.api.event.Event;
-import io.lockservice.api.event.EventPosition;
+import io.lockservice.api.history.Moment;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
@@ -263,7 +263,7 @@ class RandomCommandsTest {
         others.removeAll(SealedTypes.concreteTypesOf(Request.Write.class));
         others.removeAll(Set.of(Request.GetStat.class, Request.Expect.class));
         // The leader writes a trace into the note of a lock.
-        others.addAll(Set.of(TraceId.class, EventPosition.class));
+        others.addAll(Set.of(TraceId.class, Moment.class));
         others.forEach(type -> all.removeIf(each -> each.split("\\.", -1)[0].equals(type.getSimpleName())));
         all.remove("ClientCall.trace=set");
         return all;
@@ -272,7 +272,7 @@ class RandomCommandsTest {
     @Test
     void everyCommandRequestAndFieldIsDrawn() {
         Coverage coverage = new Coverage();
-        for (long seed = 1; seed <= 12; seed++) {
+        for (long seed = 1; seed <= 18; seed++) {
             StateMachine machine = machine();
             RandomCommands commands = RandomCommands.inChunks(seed, machine);
             for (int i = 0; i < 1_000; i++) {

@@ -11,6 +11,7 @@ import io.lockservice.api.Request;
 import io.lockservice.cell.acl.AclFiles;
 import io.lockservice.cell.acl.Rights;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.history.History;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
@@ -116,6 +117,9 @@ final class RandomFootprintTest {
             long foreseenBytes = machine.forecast().addedBytes(footprint);
             boolean lacksRight = lacksRight();
             long revision = machine.revision();
+            History history = machine.state().history();
+            long rules = history.rules().sum();
+            long versions = history.versions().sum();
             Reply reply = machine.apply(command).reply();
             Contents after = Contents.of(machine.state());
             // A refused request can still have closed a handle or left a queue.
@@ -129,6 +133,11 @@ final class RandomFootprintTest {
                     .forEach(name -> compare(
                             name, before.nodes().get(name), after.nodes().get(name)));
             compareRest(before, after);
+            // The first command after an upgrade sets the default rules.
+            if ((rules != 0 && rules != history.rules().sum())
+                    || (versions != history.versions().sum() && before.nodes().equals(after.nodes()))) {
+                explain("changed the history", each -> true, Action.CHANGE_HISTORY);
+            }
             // Each operation can take a further number, for a node that it creates again.
             if (machine.revision() > revision + 1 + ran.size()) {
                 explain("skipped revisions", each -> true, Action.RAISE_REVISION);

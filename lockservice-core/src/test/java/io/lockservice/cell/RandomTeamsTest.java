@@ -21,6 +21,8 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
 import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.table.Node;
 import java.util.ArrayList;
@@ -50,11 +52,13 @@ final class RandomTeamsTest {
         teams.rule("a", A, A, A);
         teams.rule("services/a-*", "a,b", A, A);
         teams.rule("b", B, B, B);
+        teams.may(OPERATOR, new Request.SetHistoryRule(new HistoryRule(name(""), 3, 0)));
         int succeeded = 0;
         for (int i = 0; i < 1_000; i++) {
             teams.ask(A, Teams.write("a/" + SECRET, SECRET));
             teams.ask(call(A, OF_A));
             List<Node> before = ofA();
+            List<Object> history = historyOfA();
             ClientCall call = call(B, random.nextBoolean() ? OF_A : OTHERS);
             boolean isForeseen =
                     call.request() instanceof Request.Write && teams.cell.machine.refusalOfCaller(call) != null;
@@ -70,6 +74,7 @@ final class RandomTeamsTest {
             assertTrue(
                     ofA().stream().allMatch(node -> before.stream().anyMatch(was -> was.instance() == node.instance())),
                     call::toString);
+            assertEquals(history, historyOfA(), call::toString);
             succeeded += reply instanceof Reply.Failed ? 0 : 1;
             StateInvariants.check(teams.cell.machine);
         }
@@ -92,9 +97,32 @@ final class RandomTeamsTest {
                 .toList();
     }
 
+    private List<Object> historyOfA() {
+        StateMachine machine = teams.cell.machine;
+        return OF_A.stream()
+                .map(TestCell::name)
+                .<Object>map(name -> machine.historyRuleFor(name) + " "
+                        + machine.pastVersions().of(name))
+                .toList();
+    }
+
+    private Request history(List<String> names) {
+        Name name = any(names);
+        Moment moment = Moment.ofRevision(Math.max(0, teams.cell.machine.revision() - random.nextInt(30)));
+        return any(new Request[] {
+            new Request.SetHistoryRule(new HistoryRule(name, random.nextInt(4), 0)),
+            new Request.RemoveHistoryRule(name),
+            new Request.EraseHistory(name),
+            new Request.ListHistoryRules(),
+            new Request.ListVersions(name, random.nextBoolean(), 99, null),
+            new Request.ReadVersion(name, moment),
+            new Request.PlanRollback(name, moment, null, false)
+        });
+    }
+
     private ClientCall call(String principal, List<String> names) {
         HandleId handle = new HandleId(Teams.session(principal), "h" + random.nextInt(3));
-        Request request = switch (random.nextInt(12)) {
+        Request request = switch (random.nextInt(15)) {
             case 0 ->
                 new Request.Transaction(
                         List.of(new Request.Guard.Exists(any(OTHERS), true)),
@@ -125,6 +153,7 @@ final class RandomTeamsTest {
                     new Request.ListDescendants(random.nextBoolean() ? name("") : any(names), "", true, 99, ""),
                     new Request.ListLocks(any(names), 9, null)
                 });
+            case 7, 8, 9 -> history(names);
             default -> operation(names);
         };
         boolean usesHandle = request instanceof Request.OfNode && random.nextInt(4) == 0;

@@ -11,6 +11,7 @@ import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,8 @@ final class RecordedLogTest {
     /** Asks the reader, so that a new kind cannot be forgotten here. */
     private static boolean isKindOfRecord(int kind) {
         try {
-            restored(List.of(Map.entry(new byte[] {(byte) kind}, new byte[0])));
+            // As long as the key of an earlier version, which the reader knows by its length too.
+            restored(List.of(Map.entry(Arrays.copyOf(new byte[] {(byte) kind}, 13), new byte[0])));
             return true;
         } catch (WireException e) {
             return !("unknown record: " + kind).equals(e.getMessage());

@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.cell.history.History;
+import io.lockservice.cell.history.HistoryRules;
+import io.lockservice.cell.history.PastVersion;
+import io.lockservice.cell.history.Version;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Handle;
@@ -43,6 +47,7 @@ final class StateInvariants {
         invariants.checkChildCounts();
         invariants.checkIndexes();
         invariants.checkTotals();
+        invariants.checkHistory();
         for (Handle handle : machine.state().handles().all()) {
             String session = handle.id().session();
             assertTrue(machine.isAlive(session), () -> "a handle of an ended session: " + handle);
@@ -154,6 +159,27 @@ final class StateInvariants {
             assertEquals(
                     nodes.stream().mapToLong(node -> node.content().length()).sum(), totals.contentBytesOf(creator));
         });
+    }
+
+    /** The versions of a name have no gap, and each differs from the next. The history is bounded by the heap and the nodes. */
+    private void checkHistory() {
+        History history = state.history();
+        long heapBytes = 0;
+        long contentBytes = 0;
+        for (PastVersion past : history.versions().byAge().values()) {
+            Version next = history.after(past);
+            assertEquals(past.until(), next.since(), past::toString);
+            assertFalse(past.version().isSameAs(next), past::toString);
+            assertTrue(
+                    HistoryRules.canKeep(past.name()) && past.until().revision() <= state.revision(), past::toString);
+            heapBytes += past.heapBytes();
+            contentBytes += past.version().content().length();
+        }
+        assertEquals(heapBytes, history.versions().heapBytes());
+        assertEquals(contentBytes, history.versions().contentBytes());
+        assertTrue(
+                state.heapLimit().bytes() == 0 || heapBytes <= state.heapLimit().bytes() / 8, "too many versions");
+        history.horizons().all().forEach(each -> assertNotNull(state.namespace().find(each.node()), each::toString));
     }
 
     private static void add(Map<String, Set<Name>> index, String session, Node node) {

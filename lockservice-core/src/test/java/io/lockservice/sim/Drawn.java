@@ -83,6 +83,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(Feature.ACL_QUESTIONS, reply instanceof Reply.Rights);
         use(Feature.TRACES, reply instanceof Reply.Granted granted && granted.trace() != null);
         use(Feature.KEEP_ALIVE_WAITS, reply instanceof Reply.KeptAlive kept && kept.waitedMs() > 0);
+        use(Feature.HISTORY, reply instanceof Reply.OldFile);
         use(Feature.DESCENDANTS, reply instanceof Reply.Descendants);
         use(Feature.PARTS, reply instanceof Reply.SessionDetail session && session.part() != null);
         use(
@@ -117,6 +118,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(Feature.HEAP_LIMIT, command instanceof Command.LimitHeap);
         use(Feature.CHUNKS, command instanceof Command.Continue);
         use(Feature.TIMES, command instanceof Command.SetTime);
+        mark(command instanceof Command.ForgetVersions, "versions trimmed");
         if (state.level().oldest() == Version.CURRENT && !isFinished) {
             isFinished = true;
             mark(state.epoch() > 0, "upgrade finished");

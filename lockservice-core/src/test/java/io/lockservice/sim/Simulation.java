@@ -139,11 +139,15 @@ public final class Simulation {
         boolean mayAddMore = Math.abs(seed) > FIRST_RANDOM && !plan.isForgetful();
         boolean isRandom = mayAddMore && forPlan.nextBoolean();
         boolean keepsCopies = isRandom && forPlan.nextInt(3) > 0;
+        // The seed itself decides about the history and long names, so that the other seeds keep their runs.
+        boolean hasHistory = mayAddMore && Math.abs(seed) % 3 == 2;
         if (isRandom) {
-            // The seed itself decides, so that the other seeds keep their runs.
-            clients.addRandom(plan.crowd(), keepsCopies, Math.abs(seed) % 4 == 1, forPlan);
+            clients.addRandom(plan.crowd(), keepsCopies, Math.abs(seed) % 4 == 1, hasHistory, forPlan);
         } else if (mayAddMore && hasChunks && forPlan.nextBoolean()) {
             clients.addLoad(forPlan);
+        }
+        if (hasHistory) {
+            clients.addHistory(plan.guards().smallQuotas() || plan.guards().smallHeaps(), forPlan);
         }
         hasCopies = keepsCopies || plan.crowd().caches() > 0;
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());

@@ -178,7 +178,12 @@ class SimulationTest {
                         "no longer an operator",
                         "write through a handle",
                         "copy compared with the state",
-                        "watched writes without a pause")
+                        "watched writes without a pause",
+                        "earlier version read",
+                        "version was gone",
+                        "versions trimmed",
+                        "node rolled back",
+                        "tree rolled back")
                 .map(path -> () -> assertTrue(marks.of(path) >= 10, path + " was taken " + marks.of(path) + " times")));
     }
 }

@@ -24,6 +24,10 @@ import io.lockservice.api.TraceId;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.api.history.FileVersion;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
+import io.lockservice.api.history.RollbackStep;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,6 +110,9 @@ public final class RandomValues {
                 () -> new Request.RaiseRevision(name(), number()),
                 () -> new Request.SetAclRule(acls()),
                 () -> new Request.RemoveAclRule(name()),
+                () -> new Request.SetHistoryRule(historyRule()),
+                () -> new Request.RemoveHistoryRule(name()),
+                () -> new Request.EraseHistory(name()),
                 () -> new Request.OpenHandle(
                         handle(), name(), list(this::mode), list(this::type), maybe(this::creation), number()),
                 () -> new Request.CloseHandle(handle()),
@@ -171,6 +178,10 @@ public final class RandomValues {
                 () -> new Request.AddReplica(small(), text(), small(), small()),
                 () -> new Request.RemoveReplica(small(), random.nextBoolean()),
                 () -> new Request.MoveLeader(small()),
+                Request.ListHistoryRules::new,
+                () -> new Request.ListVersions(name(), random.nextBoolean(), small(), maybe(this::position)),
+                () -> new Request.ReadVersion(name(), moment()),
+                () -> new Request.PlanRollback(name(), moment(), maybe(this::number), random.nextBoolean()),
                 Request.FinishUpgrade::new,
                 Request.GetCell::new));
     }
@@ -211,6 +222,10 @@ public final class RandomValues {
                         maybe(this::text)),
                 () -> new Reply.Acl(maybe(this::text), maybe(this::text), maybe(this::text), number()),
                 () -> new Reply.Rights(right(), right(), right()),
+                () -> new Reply.Versions(maybe(this::historyRule), list(this::fileVersion), maybe(this::position)),
+                () -> new Reply.OldFile(fileVersion(), content()),
+                () -> new Reply.HistoryRules(list(this::historyRule)),
+                () -> new Reply.RollbackPlan(list(this::rollbackStep), small(), small(), small()),
                 () -> new Reply.UsagePage(
                         list(() -> new Reply.Use(text(), text(), text(), number())),
                         list(this::text),
@@ -238,6 +253,38 @@ public final class RandomValues {
                                 text(),
                                 list(() -> new Reply.MemberVersion(small(), small(), text())),
                                 random.nextBoolean()))));
+    }
+
+    private HistoryRule historyRule() {
+        return new HistoryRule(name(), small(), number());
+    }
+
+    private Moment moment() {
+        return new Moment(random.nextBoolean(), number());
+    }
+
+    private FileVersion fileVersion() {
+        return new FileVersion(
+                name(),
+                of(FileVersion.Change.values()),
+                of(NodeKind.values()),
+                number(),
+                number(),
+                maybe(this::text),
+                small(),
+                random.nextLong(),
+                random.nextBoolean(),
+                random.nextBoolean());
+    }
+
+    private RollbackStep rollbackStep() {
+        return new RollbackStep(
+                name(),
+                of(RollbackStep.Action.values()),
+                of(NodeKind.values()),
+                number(),
+                maybe(() -> new Condition.Version(number(), number())),
+                maybe(this::content));
     }
 
     private Reply.Right right() {
@@ -276,7 +323,8 @@ public final class RandomValues {
         return new Problem(of(ProblemCode.values()), text(), extras);
     }
 
-    private EventPosition position() {
+    /** The position of an event or a version. */
+    public EventPosition position() {
         return new EventPosition(number(), small());
     }
 

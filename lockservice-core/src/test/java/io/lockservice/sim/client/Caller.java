@@ -150,7 +150,10 @@ final class Caller {
             }
             answers.answered(call, answer, firstSentNanos, scheduler().now(), attempt > 1);
             ProblemCode problem = Told.problem(answer);
-            if (problem == null || problem.kept() || problem == ProblemCode.IDEMPOTENCY_MISMATCH) {
+            if (problem == null
+                    || problem.kept()
+                    || problem == ProblemCode.IDEMPOTENCY_MISMATCH
+                    || problem == ProblemCode.VERSION_GONE) {
                 finish(answer);
                 return;
             }

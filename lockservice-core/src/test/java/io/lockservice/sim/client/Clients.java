@@ -7,6 +7,7 @@ import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Trace;
 import io.lockservice.sim.invariant.Invariants;
+import io.lockservice.sim.invariant.PastIsRightOrGone;
 import io.lockservice.sim.invariant.VersionKept;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,7 @@ public final class Clients {
     private final List<TurnsClient> inTurns = new ArrayList<>();
     private final List<RandomClient> randoms = new ArrayList<>();
     private final List<LoadClient> loads = new ArrayList<>();
+    private final List<HistoryClient> histories = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -144,8 +146,9 @@ public final class Clients {
     }
 
     /** Adds clients that send any request. The first one keeps copies if {@code caches}. */
-    public void addRandom(Crowd crowd, boolean caches, boolean hasLongNames, SplittableRandom random) {
-        RandomRequests requests = new RandomRequests(random.split(), hasLongNames);
+    public void addRandom(
+            Crowd crowd, boolean caches, boolean hasLongNames, boolean hasHistory, SplittableRandom random) {
+        RandomRequests requests = new RandomRequests(random.split(), hasLongNames, hasHistory);
         for (int id = 1; id <= 4; id++) {
             String client = "x" + id;
             randoms.add(new RandomClient(
@@ -162,6 +165,15 @@ public final class Clients {
     /** Adds a client that makes events faster than chunks deliver them. */
     public void addLoad(SplittableRandom random) {
         loads.add(new LoadClient(caller("y", random), random.split(), world));
+    }
+
+    /** Adds two clients that read earlier versions and roll back. If the cell {@code isTight}, it may drop any version. */
+    public void addHistory(boolean isTight, SplittableRandom random) {
+        PastIsRightOrGone past = new PastIsRightOrGone(isTight);
+        world.invariants().log().add(past);
+        for (String who : List.of("h1", "h2")) {
+            histories.add(new HistoryClient(caller(who, random), random.split(), world, past));
+        }
     }
 
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
@@ -189,6 +201,7 @@ public final class Clients {
         crowds.forEach(CrowdClient::start);
         randoms.forEach(RandomClient::start);
         loads.forEach(LoadClient::start);
+        histories.forEach(HistoryClient::start);
         auditor.start();
     }
 
@@ -210,6 +223,7 @@ public final class Clients {
         crowds.forEach(CrowdClient::silence);
         randoms.forEach(RandomClient::silence);
         loads.forEach(LoadClient::silence);
+        histories.forEach(HistoryClient::silence);
         auditor.finish();
     }
 

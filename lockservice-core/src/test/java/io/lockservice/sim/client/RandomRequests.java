@@ -19,6 +19,8 @@ import io.lockservice.api.Sequencer;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.api.history.HistoryRule;
+import io.lockservice.api.history.Moment;
 import io.lockservice.sim.cluster.Conditions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ final class RandomRequests {
 
     private final SplittableRandom random;
     private final boolean hasLongNames;
+    private final boolean hasHistory;
     private final List<Name> names = new ArrayList<>(List.of(ACLS.child("x")));
     private final List<Name> rules = new ArrayList<>(List.of(ACLS));
     private final List<Stat> stats = new ArrayList<>();
@@ -64,8 +67,12 @@ final class RandomRequests {
     private long revision;
     private long epoch;
 
-    /** With {@code hasLongNames}, the trees are among the znodes, and some of their names are long or deep. */
-    RandomRequests(SplittableRandom random, boolean hasLongNames) {
+    /**
+     * With {@code hasLongNames}, the trees are among the znodes, and some of their names are long or deep.
+     * With {@code hasHistory}, some requests are about the history.
+     */
+    RandomRequests(SplittableRandom random, boolean hasLongNames, boolean hasHistory) {
+        this.hasHistory = hasHistory;
         this.random = random;
         this.hasLongNames = hasLongNames;
     }
@@ -106,6 +113,13 @@ final class RandomRequests {
 
     /** A write. {@code handle} is the id for a handle that it opens. */
     Request write(HandleId handle) {
+        if (hasHistory && oneIn(10)) {
+            Name name = name();
+            return oneOf(
+                    new Request.SetHistoryRule(new HistoryRule(name, oneOf(0, 2, 20), oneOf(0, 500))),
+                    new Request.RemoveHistoryRule(name),
+                    new Request.EraseHistory(name));
+        }
         return switch (random.nextInt(28)) {
             case 0, 1, 2, 3, 4 -> acquire(true);
             case 5 -> {
@@ -264,6 +278,15 @@ final class RandomRequests {
     /** Any read but {@link Request.Cached}. */
     Request.Read read() {
         Name name = oneIn(8) ? ROOT : name();
+        if (hasHistory && oneIn(4)) {
+            long recent = Math.max(0, revision - random.nextInt(50));
+            Moment moment = oneIn(4) ? Moment.ofTime(Long.MAX_VALUE) : Moment.ofRevision(recent);
+            return oneOf(
+                    new Request.ListHistoryRules(),
+                    new Request.ListVersions(name, oneIn(2), limit(), maybe(() -> EventPosition.after(recent))),
+                    new Request.ReadVersion(name, moment),
+                    new Request.PlanRollback(name, moment, maybe(() -> revision), oneIn(2)));
+        }
         return switch (random.nextInt(14)) {
             case 0 ->
                 oneIn(2)

@@ -506,7 +506,37 @@ final class Mutants {
                     "leader/session/KeepAlives",
                     "state.sessionEvents(session, behind(session, acknowledges), EVENTS_AT_ONCE);",
                     "state.sessionEvents(session, behind(session, acknowledges), EVENTS_AT_ONCE).stream()"
-                            + ".map(each -> new SessionEvent(each.seq() + 1, each.notice())).toList();"));
+                            + ".map(each -> new SessionEvent(each.seq() + 1, each.notice())).toList();"),
+            new Mutant(
+                    "an earlier version has the content that replaced it",
+                    "cell/history/History",
+                    "name, version(name, was), versions.next(",
+                    "name, version(name, is == null ? was : is), versions.next("),
+            new Mutant(
+                    "a version is replaced one revision too early",
+                    "cell/history/History",
+                    "versions.next(now.revision())",
+                    "versions.next(now.revision() - 1)"),
+            new Mutant(
+                    "a version has the principal of the change before it",
+                    "cell/history/History",
+                    "author = all.get(all.size() - 1).replacedBy();",
+                    "author = all.get(all.size() - 1).version().author();"),
+            new Mutant(
+                    "a deleted file is forgotten without a note in the horizons",
+                    "cell/history/History",
+                    "if (count == all.size() && rules.versionsFor(name) > 0) {",
+                    "if (count == all.size() && rules.versionsFor(name) > 0 && namespace.find(name) != null) {"),
+            new Mutant(
+                    "an earlier version is read without its ACL",
+                    "cell/read/HistoryReads",
+                    "rights.maySee(name, version.acl().read(), principal)",
+                    "rights.maySee(name, principal)"),
+            new Mutant(
+                    "the leader drops a version that its rule keeps",
+                    "leader/HistoryTrimmer",
+                    "all.indexOf(past) > rule.versions()",
+                    "all.indexOf(past) >= rule.versions()"));
 
     /** For lives in which states are tampered with. */
     static final List<Mutant> OF_DIVERGENCE = List.of(
