@@ -11,6 +11,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.client.testkit.TokenCell;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -173,6 +174,27 @@ class HistoryCommandsTest {
                 .filter(each -> !each.contains("@@"))
                 .map(String::strip)
                 .toList();
+    }
+
+    @Test
+    void aReaderSeesDifferencesButUndoesNothing(@TempDir Path directory) throws IOException {
+        try (TokenCell secured = new TokenCell(directory, 1)) {
+            secured.start(1);
+            Map<String, String> operator = secured.environment("operator");
+            Ran.with(operator, "", words("acl add readers a-web")).succeeded();
+            Ran.with(operator, "", words("acl add writers b-api")).succeeded();
+            Ran.with(operator, "", words("acl rule --read readers --write writers /ls/local/config"))
+                    .succeeded();
+            JsonNode old = Ran.with(operator, "old", words("put --json -p /ls/local/config/a"))
+                    .json();
+            Ran.with(operator, "new", words("put /ls/local/config/a")).succeeded();
+
+            Map<String, String> reader = secured.environment("a-web");
+            Ran diff = Ran.with(reader, "", words("diff /ls/local/config --from " + old.path("modifiedRevision")));
+            assertTrue(diff.succeeded().out().contains("-old"), diff::toString);
+            Ran.with(reader, "", words("rollback /ls/local/config --to " + old.path("modifiedRevision")))
+                    .failed(1, "(permission-denied)");
+        }
     }
 
     @Test

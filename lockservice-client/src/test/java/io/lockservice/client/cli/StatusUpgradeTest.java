@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.history.History;
 import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
@@ -59,6 +61,12 @@ class StatusUpgradeTest {
             for (String line : List.of("history", "cat /ls/local/services/web/1 --revision 1")) {
                 run(cell, line).failed(1, "too old to keep a history");
             }
+            assertEquals(
+                    "replica-too-old",
+                    TestCell.failure(
+                                    LockServiceException.class,
+                                    History.of(client).rules().future())
+                            .code());
             run(cell, "drain web 1").failed(1, "too old to drain");
             run(cell, "drain --address 10.0.0.1").failed(1, "web/1: this replica is too old to drain");
             run(cell, "register web 2 --address 127.0.0.1 --port 1 --check tcp").failed(1, "too old to check");

@@ -114,6 +114,9 @@ public final class HistoryCommand extends PastCommand {
                             rule.keepMs() == 0 ? NONE : Durations.exact(rule.keepMs()));
                 }
                 table.print();
+                if (all.rules().isEmpty()) {
+                    console().note("a cell of an earlier release gets its first rules with `lockctl upgrade finish`");
+                }
             });
         }
     }
