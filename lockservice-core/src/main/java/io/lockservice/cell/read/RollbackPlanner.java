@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -222,7 +223,7 @@ final class RollbackPlanner {
 
     private static boolean wouldLose(Acl then, Acl inherited) {
         return Stream.of(Right.values())
-                .anyMatch(right -> then.of(right) != null && !then.of(right).equals(inherited.of(right)));
+                .anyMatch(right -> then.of(right) != null && !Objects.equals(then.of(right), inherited.of(right)));
     }
 
     /** Divides the steps into transactions. Only the first one gets its contents. */
