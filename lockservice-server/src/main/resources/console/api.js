@@ -19,8 +19,8 @@ const UNAWARE = ['unauthenticated', 'rate-limited', 'quota-exceeded', 'storage-f
 const MAY_BE_MADE = 'The change may have been made. Check that before you try again.';
 
 /**
- * A refusal by the cell. `code` is that of the problem, and `problem` has all its fields. Any other error means that the
- * replica did not answer.
+ * A refusal by the cell. `code` is that of the problem, `problem` has all its fields, and `isFinal` says that it is no use to
+ * ask again. Any other error means that the replica did not answer.
  */
 export class Refusal extends Error {
     constructor(problem) {
@@ -28,6 +28,7 @@ export class Refusal extends Error {
         super((problem.detail || problem.title).replace(/ask whoever may write the file '.*'$/, 'ask an operator'));
         this.code = problem.code;
         this.problem = problem;
+        this.isFinal = !PASSING.includes(problem.code);
     }
 }
 
@@ -98,6 +99,13 @@ export async function getRaw(path, signal) {
     return answered('GET', path, {accept: '*/*', signal});
 }
 
+/** Returns the bytes of a file. `path` has a query. */
+export const getBytes = async (path, signal) =>
+    new Uint8Array(await (await getRaw(isLeaderless ? `${path}&consistency=stale` : path, signal)).arrayBuffer());
+
+/** Posts a request that changes nothing, such as a dry run, and returns the JSON of its reply. */
+export const ask = async (path, json, signal) => (await answered('POST', path, {json, signal})).json();
+
 /** `crypto.randomUUID` is missing in a page that came over plain HTTP. */
 const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 
@@ -121,7 +129,7 @@ export async function change(method, path, {json, bytes, headers: own, reason, i
             return text ? JSON.parse(text) : {};
         } catch (failed) {
             if (attempt > 0 && UNAWARE.includes(failed.code)) throw new Error(`${failed.message}. ${MAY_BE_MADE}`);
-            if (failed instanceof Refusal ? !PASSING.includes(failed.code) : failed.status < 500) throw forUser(failed);
+            if (failed.isFinal || failed.status < 500) throw forUser(failed);
             if (attempt === PAUSES_MS.length) {
                 const cause = failed instanceof Refusal ? `The cell could not answer: ${failed.problem.title}.` : 'The replica did not answer.';
                 throw new Error(`${cause} ${MAY_BE_MADE}`);

@@ -7,6 +7,7 @@ import {findings} from './health.js';
 import {useLive} from './live.js';
 import {Badge, Problem, clock, withSearch} from './parts.js';
 import {Events} from './events.js';
+import {History} from './history.js';
 import {Locks} from './locks.js';
 import {Names} from './names.js';
 import {Overview} from './overview.js';
@@ -21,6 +22,7 @@ const PAGES = [
     ['', 'Overview', Overview, 'M3 12h4l3-8 4 16 3-8h4'],
     ['replicas', 'Replicas', Replicas, 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01'],
     ['names', 'Names', Names, 'M4 5h6l2 3h8v11H4z'],
+    ['history', 'History', History, 'M4 5v4h4M4.6 9A8 8 0 1 1 4 12.5M12 8v4l3 2'],
     ['locks', 'Locks', Locks, 'M6 11h12v9H6zM8.5 11V8a3.5 3.5 0 0 1 7 0v3'],
     ['sessions', 'Sessions', Sessions, 'M12 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7M5 20a7 7 0 0 1 14 0'],
     ['services', 'Services', Services, 'M12 8V4M12 20v-4M8 12H4M20 12h-4M12 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8'],

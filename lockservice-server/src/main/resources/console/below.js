@@ -1,4 +1,4 @@
-// Leads a user who may not read the whole cell to the names that the user may read.
+// Leads to other names: the directories above one, and those that a user may read who may not read the whole cell.
 
 import {html, useState} from './htm.js';
 import {inUrl} from './api.js';
@@ -32,14 +32,23 @@ const isService = (cell, name) => `${name}/`.startsWith(`${servicesOf(cell)}/`);
 /** A team's directories come before its services. */
 const entryPoints = (cell, user) => [...user.entryPoints].sort((a, b) => isService(cell, a) - isService(cell, b));
 
-/** Stands in place of the node `name`, which the user may not read. */
-export function Elsewhere({cell, user, name}) {
+/** The directories above a name, each a link to `page`. `/ls` itself is not a node. */
+export function Trail({name, page}) {
+    const parts = name.split('/');
+    return html`<nav class="trail" aria-label="Directories">${parts.slice(2).map((part, i) => {
+        const path = parts.slice(0, i + 3).join('/');
+        return html`<${NameLink} page=${page} name=${path}>${i === 0 ? `/ls/${part}` : part}<//>`;
+    })}</nav>`;
+}
+
+/** Stands on `page` in place of the node `name`, which the user may not read. */
+export function Elsewhere({cell, user, name, page}) {
     const names = entryPoints(cell, user);
     return html`<section class="card lines"><h2>Where you can go</h2>
         <p class="quiet">You may not read <span class="name">${name}</span>.
             ${names.length > 0 ? ' You may read these names:' : ' Enter the name of your directory, or ask an operator for it.'}</p>
-        ${names.length > 0 && html`<ul class="names">${names.map(each => html`<li key=${each}><${NameLink} page="names" name=${each} /></li>`)}</ul>`}
-        <${GoTo} label="Go to a directory or file" placeholder=${`${rootOf(cell)}/team`} addressOf=${typed => `#/names${inUrl(fullName(cell, typed))}`} />
+        ${names.length > 0 && html`<ul class="names">${names.map(each => html`<li key=${each}><${NameLink} page=${page} name=${each} /></li>`)}</ul>`}
+        <${GoTo} label="Go to a directory or file" placeholder=${`${rootOf(cell)}/team`} addressOf=${typed => `#/${page}${inUrl(fullName(cell, typed))}`} />
     </section>`;
 }
 

@@ -1,8 +1,9 @@
 // The dialogs that make a directory and delete a node.
 
 import {html, useState} from './htm.js';
-import {getPart, inUrl} from './api.js';
-import {useLive} from './live.js';
+import {get, getPart, inUrl} from './api.js';
+import {keepsHistory} from './keeping.js';
+import {useLive, useOnce} from './live.js';
 import {byWhom, isAudited, lastPart, leafFault, onlyIf, versionOf} from './nodes.js';
 import {Confirmation, Field, plural} from './parts.js';
 
@@ -29,6 +30,7 @@ export function Deletion({node, done, closed}) {
     const [typed, setTyped] = useState('');
     const {data} = useLive(signal => getPart(`v1/locks?prefix=${encodeURIComponent(node.name)}&limit=1`, 'entries=1', signal), 5_000);
     const lock = data?.locks[0];
+    const {data: past} = useOnce(signal => get(`v1/history${inUrl(node.name)}?limit=1`, signal));
     const leaf = lastPart(node.name);
     const isTree = node.childCount > 0;
     const path = `v1/nodes${inUrl(node.name)}${isTree ? '?recursive=true' : ''}`;
@@ -37,7 +39,8 @@ export function Deletion({node, done, closed}) {
             objection=${isTree && typed !== leaf ? `Type ${leaf} to delete this ${node.kind}.` : ''} explain=${whyNotDeleted}
             request=${['DELETE', path, undefined, onlyIf(versionOf(node))]} done=${done} closed=${closed}>
             <p class="name">${node.name}</p>
-            <p>${isTree && `This also deletes the ${plural(node.childCount, 'node')} in it, and everything further below. `}You cannot undo this.</p>
+            <p>${isTree && `This also deletes the ${plural(node.childCount, 'node')} in it, and everything further below. `}
+                ${keepsHistory(past?.rule) && !node.ephemeral ? 'History can restore what it keeps.' : 'You cannot undo this.'}</p>
             ${lock && html`<p class="note warn">The lock <span class="name">${lock.name}</span> is in use. Its holders lose it.</p>`}
             ${isTree && html`<${Field} label=${`Type ${leaf} to confirm`} required value=${typed} onChange=${setTyped} />`}<//>`;
 }

@@ -3,13 +3,14 @@
 import {html, useLayoutEffect, useMemo, useRef, useState} from './htm.js';
 import {change, inUrl} from './api.js';
 import {Content} from './content.js';
+import {Differences} from './differences.js';
 import {isChanged} from './drafts.js';
 import {indented} from './json.js';
 import {useSettled} from './live.js';
 import {byWhom, isAudited, leafFault, onlyIf, readNode, versionOf} from './nodes.js';
 import {AS_TYPED, Alert, Badge, Field, Reason} from './parts.js';
 import {FORMATS, Fault, faultOf, formatOf} from './syntax.js';
-import {edited, encode, shown, textOf, traitsOf, usualLineEnd} from './text.js';
+import {edited, encode, fileOf, shown, textOf, traitsOf, usualLineEnd} from './text.js';
 
 /** The usual width of a character in a monospace font, as a part of its size. */
 const CHARACTER_WIDTH = 0.6;
@@ -47,9 +48,23 @@ function Conflict({other, isNew, isSaving, onSave}) {
             <p><strong>${whatHappened(other, isNew)}</strong> Nothing was saved, and your text is still above.
                 ${isFile && ' Copy what you want to keep from the other version into your text.'}</p>
             ${(isFile || other === null) && html`<p><button type="button" disabled=${isSaving}
-                onClick=${() => onSave(other && versionOf(other))}>${isFile ? 'Replace the other version' : 'Create it again'}</button></p>`}
+                onClick=${() => onSave(other && {version: versionOf(other), file: other})}>${isFile ? 'Replace the other version' : 'Create it again'}</button></p>`}
         <//>
         ${isFile && html`<${Content} node=${other} title="The other version" isWhole />`}`;
+}
+
+/** Shows what a save will change in `file`. `closed` is called with whether the user wants that. */
+function Review({file, text, closed}) {
+    const dialog = useRef();
+    useLayoutEffect(() => dialog.current.showModal(), []);
+    return html`
+        <dialog ref=${dialog} class="wide" aria-labelledby="review" onClose=${event => closed(event.target.returnValue === 'save')}>
+            <form method="dialog">
+                <h2 id="review">Save these changes?</h2>
+                <div class="lines"><${Differences} before=${file} after=${fileOf(file.name, encode(text))} /></div>
+                <p class="buttons"><button>Keep editing</button><button class="main" value="save" autofocus>Save changes</button></p>
+            </form>
+        </dialog>`;
 }
 
 function moveTo(field, {at, line, column}) {
@@ -69,8 +84,9 @@ export function Editor({name, node, draft, isKept, onDraft, saved}) {
     const field = useRef();
     const [reason, setReason] = useState('');
     const [isSaving, setSaving] = useState(false);
-    // Why the last save did not happen: `problem`, `conflict`, or `fault` with the `version` that it was to replace.
+    // Why the last save did not happen: `problem`, `conflict`, or `fault` with what it was to replace as `replaced`.
     const [stop, setStop] = useState({});
+    const [reviewed, setReviewed] = useState();
     const isNew = draft.version === null;
     const file = isNew ? `${name}/${draft.leaf}` : name;
     const text = shown(draft.text);
@@ -90,17 +106,7 @@ export function Editor({name, node, draft, isKept, onDraft, saved}) {
         setStop(changes.leaf === undefined ? {conflict: stop.conflict} : {});
     };
     const type = typed => update({text: edited(draft.text, typed, usualLineEnd(draft.original))});
-    const save = async (version, {despiteFault} = {}) => {
-        if (isSaving || !field.current.form.reportValidity()) return;
-        if (isNew && leafFault(draft.leaf)) {
-            setStop({problem: new Error(leafFault(draft.leaf))});
-            return;
-        }
-        const found = !despiteFault && faultOf(format, text);
-        if (found) {
-            setStop({conflict: stop.conflict, fault: found, version});
-            return;
-        }
+    const send = async version => {
         setSaving(true);
         try {
             const conflict = await write(file, draft.text, version, reason);
@@ -111,16 +117,36 @@ export function Editor({name, node, draft, isKept, onDraft, saved}) {
         }
         setSaving(false);
     };
+    /** `replaced` is the `version` and the `file` that the text is to replace, or null if there is none. */
+    const save = (replaced, {despiteFault} = {}) => {
+        if (isSaving || !field.current.form.reportValidity()) return;
+        if (isNew && leafFault(draft.leaf)) {
+            setStop({problem: new Error(leafFault(draft.leaf))});
+            return;
+        }
+        const found = !despiteFault && faultOf(format, text);
+        if (found) {
+            setStop({conflict: stop.conflict, fault: found, replaced});
+        } else if (replaced) {
+            setReviewed(replaced);
+        } else {
+            send(null);
+        }
+    };
+    const decided = isWanted => {
+        setReviewed(undefined);
+        if (isWanted) send(reviewed.version);
+    };
     const submit = event => {
         event.preventDefault();
-        save(draft.version);
+        save(isNew ? null : {version: draft.version, file: fileOf(file, encode(draft.original))});
     };
     const cancel = () => (!isChanged(draft) || confirm('Discard the text that you have not saved?')) && onDraft(null);
     const faultText = fault && html`
         <${Fault} fault=${fault} />
         <p class="choices"><button type="button" onClick=${() => moveTo(field.current, fault)}>Go to line ${fault.line}</button>
             ${stop.fault && html`<button type="button" disabled=${isSaving}
-                onClick=${() => save(stop.version, {despiteFault: true})}>Save anyway</button>`}</p>`;
+                onClick=${() => save(stop.replaced, {despiteFault: true})}>Save anyway</button>`}</p>`;
     return html`
         <form class="card editor" aria-label="Editor" onSubmit=${submit}>
             <div class="title"><h2>${isNew ? 'New file' : 'Edit'}</h2>
@@ -149,5 +175,6 @@ export function Editor({name, node, draft, isKept, onDraft, saved}) {
             ${stop.fault && html`<${Alert} level="warn" about=${stop}><p><strong>Nothing was saved.</strong></p>${faultText}<//>`}
             ${stop.problem && html`<${Alert} about=${stop}><p>${stop.problem.message}</p><p>Your text is still here.</p><//>`}
             ${stop.conflict && html`<${Conflict} other=${stop.conflict.other} isNew=${isNew} isSaving=${isSaving} onSave=${save} />`}
-        </form>`;
+        </form>
+        ${reviewed && html`<${Review} file=${reviewed.file} text=${draft.text} closed=${decided} />`}`;
 }

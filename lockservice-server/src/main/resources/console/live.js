@@ -47,6 +47,26 @@ export function useLive(load, everyMs, what = '') {
     return {...state, reload: () => reload.current()};
 }
 
+/** How long `useOnce` waits before it asks again. */
+const AGAIN_MS = 1_000;
+
+/** Like `useLive`, for data that must stay as the user has seen them. It calls `load` again only until the cell has answered. */
+export function useOnce(load) {
+    const [state, setState] = useState({});
+    useEffect(() => {
+        const end = new AbortController();
+        const run = async () => {
+            const next = await load(end.signal).then(data => ({data}), problem => ({problem}));
+            if (end.signal.aborted) return;
+            setState(next);
+            if (next.problem && !next.problem.isFinal) setTimeout(run, AGAIN_MS);
+        };
+        run();
+        return () => end.abort();
+    }, []);
+    return state;
+}
+
 /** How long a user must pause before what was typed is checked or looked up. */
 const SETTLE_MS = 300;
 
@@ -69,6 +89,7 @@ export function usePages() {
         query: last === undefined ? '' : `&after=${encodeURIComponent(last)}`,
         show: next => setCursors([...cursors, next]),
         back: () => setCursors(cursors.slice(0, -1)),
+        restart: () => setCursors([]),
     };
 }
 

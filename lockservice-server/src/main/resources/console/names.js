@@ -2,7 +2,7 @@
 
 import {html, useEffect, useRef, useState} from './htm.js';
 import {inUrl} from './api.js';
-import {Elsewhere} from './below.js';
+import {Elsewhere, Trail} from './below.js';
 import {Deletion, NewDirectory} from './changes.js';
 import {Content} from './content.js';
 import {isOutdated, unsaved, useDraft} from './drafts.js';
@@ -13,14 +13,14 @@ import {parentOf, readNode, versionOf} from './nodes.js';
 import {Filter, NameLink, Outcome, Problem, When, bytes, count} from './parts.js';
 import {AclChange, Rights} from './rights.js';
 import {whyNotEditable} from './text.js';
-import {rootOf} from './user.js';
+import {inCell, rootOf} from './user.js';
 
 /** What the user has just done, for the page to which that leads. */
 let arrival;
 
 export function Names({cell, user, name: asked, search, onSearch}) {
     const root = rootOf(cell);
-    const name = (asked || root).replace(/^\/ls\/local(?=\/|$)/, root);
+    const name = inCell(cell, asked);
     // The console does not ask what the cell would refuse, because refusals fill the audit log.
     const isClosedRoot = name === root && !user.mayReadRoot;
     const {data: node, problem, reload} = useLive(async signal => (isClosedRoot ? undefined : readNode(name, node, signal)), 2_000, isClosedRoot);
@@ -68,20 +68,21 @@ export function Names({cell, user, name: asked, search, onSearch}) {
     return html`
         <div class="title"><h1>Names</h1>
             ${(isDirectory || isParent) && !draft && html`<${Filter} label="Search names below" value=${search} onChange=${onSearch} />`}</div>
-        <div class="title"><${Trail} name=${name} />
+        <div class="title"><${Trail} name=${name} page="names" />
             ${node && !draft && html`<p class="choices">
                 ${isDirectory && html`<button type="button" onClick=${edit(NEW_FILE)}>New file</button>
                     <button type="button" onClick=${open(NewDirectory, made => show(made, 'The directory is created.'))}>New directory</button>`}
                 ${isFile && !obstacle && html`<button type="button" class="main" onClick=${edit(draftOf(node))}>Edit</button>`}
+                <a class="button" href=${`#/history${inUrl(name)}`}>History</a>
                 ${name !== root && html`<button type="button" class="danger"
                     onClick=${open(Deletion, () => show(parentOf(node.name), `${node.name} is deleted.`))}>Delete</button>`}</p>`}
         </div>
         ${outcome && html`<${Outcome} text=${outcome} />`}
         <${Unsaved} names=${unsaved().filter(each => each !== name)} />
         ${isClosedRoot || problem?.code === 'permission-denied'
-            ? html`<${Elsewhere} cell=${cell} user=${user} name=${name} />` : html`<${Problem} problem=${problem} />`}
+            ? html`<${Elsewhere} cell=${cell} user=${user} name=${name} page="names" />` : html`<${Problem} problem=${problem} />`}
         ${draft && html`<${Editor} key="editor" name=${name} node=${node} draft=${draft} isKept=${isKept} onDraft=${setDraft} saved=${saved} />`}
-        ${!draft && node === null && html`<p class="empty">No file or directory has this name.</p>`}
+        ${!draft && node === null && html`<p class="empty">No file or directory has this name. <a href=${`#/history${inUrl(name)}`}>Look for it in the history.</a></p>`}
         ${!draft && isDirectory && (wanted ? html`<${Found} key=${`found ${wanted}`} name=${name} search=${wanted} />` : html`<${Children} name=${name} />`)}
         ${!draft && isParent && wanted && html`<${Found} key=${`found ${wanted}`} name=${name} search=${wanted} />`}
         ${!draft && isFile && html`<${Content} node=${node} />`}
@@ -91,15 +92,6 @@ export function Names({cell, user, name: asked, search, onSearch}) {
         ${node && html`<div class="pair" key="facts"><${Facts} node=${node} />
             <${Rights} cell=${cell} user=${user} node=${node} onSet=${open(AclChange, () => show(name, 'The ACLs are set.'))} /></div>`}
         ${chosen && html`<${chosen.Dialog} key="dialog" cell=${cell} user=${user} node=${chosen.node} done=${chosen.done} closed=${() => setChosen(undefined)} />`}`;
-}
-
-/** The directories above a name, each a link. `/ls` itself is not a node. */
-function Trail({name}) {
-    const parts = name.split('/');
-    return html`<nav class="trail" aria-label="Directories">${parts.slice(2).map((part, i) => {
-        const path = parts.slice(0, i + 3).join('/');
-        return html`<${NameLink} page="names" name=${path}>${i === 0 ? `/ls/${part}` : part}<//>`;
-    })}</nav>`;
 }
 
 const Unsaved = ({names}) => names.length > 0 && html`<p class="note warn">You have text that is not saved in

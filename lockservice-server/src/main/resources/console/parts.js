@@ -120,15 +120,20 @@ export const Filter = ({value, onChange, label}) => html`
  * A dialog that sends a request that changes something.
  *
  * @param request its method and path, and perhaps its JSON and headers
- * @param done called with the reply
+ * @param following may return another request for a reply, which is then sent too
+ * @param done called with the last reply
  * @param closed called when the dialog has closed, with or without the change
  * @param isHarmless whether programs hardly notice it
  * @param isAudited whether the audit log records it; the dialog then asks for a reason
+ * @param isWide whether it needs room for the lines of files
+ * @param isReady whether its button can be used
  * @param objection why the request cannot be sent yet, or ''
  * @param check may throw, just before the request is sent
  * @param explain may return better words for a refusal, or a promise of them
  */
-export function Confirmation({label, title, request, done, closed, isHarmless, isAudited = true, objection, check, explain, children}) {
+export function Confirmation({
+    label, title, request, following, done, closed, isHarmless, isAudited = true, isWide, isReady = true, objection, check, explain, children,
+}) {
     const dialog = useRef();
     const [reason, setReason] = useState('');
     const [problem, setProblem] = useState();
@@ -140,9 +145,12 @@ export function Confirmation({label, title, request, done, closed, isHarmless, i
         if (objection) return;
         setSending(true);
         try {
-            const [method, path, json, headers] = request;
             await check?.();
-            const reply = await change(method, path, {json, headers, reason, isWanted: () => dialog.current?.open});
+            let reply;
+            for (let next = request; next; next = following?.(reply)) {
+                const [method, path, json, headers] = next;
+                reply = await change(method, path, {json, headers, reason, isWanted: () => dialog.current?.open});
+            }
             // The user may have closed it meanwhile.
             dialog.current?.close();
             done(reply);
@@ -152,7 +160,7 @@ export function Confirmation({label, title, request, done, closed, isHarmless, i
         setSending(false);
     };
     return html`
-        <dialog ref=${dialog} aria-labelledby="action" onClose=${closed} onCancel=${event => isSending && event.preventDefault()}>
+        <dialog ref=${dialog} class=${isWide ? 'wide' : ''} aria-labelledby="action" onClose=${closed} onCancel=${event => isSending && event.preventDefault()}>
             <form onSubmit=${send}>
                 <h2 id="action">${title}</h2>
                 ${children}
@@ -160,7 +168,7 @@ export function Confirmation({label, title, request, done, closed, isHarmless, i
                 ${problem && html`<p class="note bad" role="alert">${problem}</p>`}
                 <p class="buttons">
                     <button type="button" disabled=${isSending} onClick=${() => dialog.current.close()}>Cancel</button>
-                    <button type="submit" class=${isHarmless ? 'main' : 'danger'} disabled=${isSending}>${label}</button>
+                    <button type="submit" class=${isHarmless ? 'main' : 'danger'} disabled=${isSending || !isReady}>${label}</button>
                 </p>
             </form>
         </dialog>`;

@@ -1,12 +1,21 @@
 // The content of a file as text. A browser's text field knows only LF and hides a byte-order mark, so these functions keep both.
 
-const BOM = '\uFEFF';
+export const BOM = '\uFEFF';
 
 export const encode = text => new TextEncoder().encode(text);
 
 /** The bytes of a node that was read with its content. */
 export const bytesOf = node => (node.contentBase64 === undefined ? encode(node.content ?? '')
     : Uint8Array.from(atob(node.contentBase64), character => character.charCodeAt(0)));
+
+/** A file with these bytes, in the form of such a node. */
+export function fileOf(name, bytes) {
+    try {
+        return {name, length: bytes.length, content: new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(bytes)};
+    } catch {
+        return {name, length: bytes.length, contentBase64: btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''))};
+    }
+}
 
 /** The text of such a node, or null if it is not UTF-8 or has control characters. */
 export const textOf = node => (node.contentBase64 !== undefined || /[\x00-\x08\x0e-\x1f]/.test(node.content ?? '') ? null

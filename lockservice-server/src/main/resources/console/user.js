@@ -5,6 +5,9 @@ import {useLive} from './live.js';
 
 export const rootOf = cell => `/ls/${cell.cell}`;
 
+/** The name in an address as the cell writes it. No name means the root. */
+export const inCell = (cell, asked) => (asked || rootOf(cell)).replace(/^\/ls\/local(?=\/|$)/, rootOf(cell));
+
 export const servicesOf = cell => `${rootOf(cell)}/services`;
 
 /** No ACL applies to an operator who has credentials. */

@@ -3,6 +3,7 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.StaticToken;
+import io.lockservice.process.Browser;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,17 +14,17 @@ import java.util.stream.Stream;
 
 /** Three replicas to look at in the console. The cell checks instances on loopback, and knows the operator ada and the users bob, carol and dave. */
 final class ConsoleCell implements AutoCloseable {
-    /** Where tests write images of the pages, for a look after a change. */
-    static final Path IMAGES = Path.of("target/console");
-
     static final String SESSION = "Lockservice-Session";
+
+    /** One more user, whose name is markup. */
+    static final String ODD_USER = "<b>eve";
 
     final LocalReplicas replicas;
 
     ConsoleCell(Path directory) throws Exception {
         Files.write(
                 Files.createDirectories(directory).resolve("tokens.txt"),
-                Stream.of("ada", "bob", "carol", "dave")
+                Stream.of("ada", "bob", "carol", "dave", ODD_USER)
                         .map(who -> StaticToken.of(who, tokenOf(who)).line())
                         .toList());
         replicas = new LocalReplicas(directory, 3, """
@@ -35,7 +36,7 @@ final class ConsoleCell implements AutoCloseable {
     }
 
     private static String tokenOf(String who) {
-        return "token-of-" + who;
+        return "token-of-" + who.replaceAll("\\W", "");
     }
 
     /** Loads the console of replica 1, and logs in. */

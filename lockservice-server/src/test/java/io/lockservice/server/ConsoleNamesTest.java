@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Browser;
 import io.lockservice.process.Programs;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -66,14 +67,9 @@ class ConsoleNamesTest {
         cell.logIn(browser, "bob");
     }
 
-    /** The browser also mentions each refusal, which these tests provoke, and gives advice on the login form. */
     @AfterEach
     void noScriptHasFailed() {
-        assertEquals(
-                List.of(),
-                browser.complaints().stream()
-                        .filter(line -> !line.startsWith("DEBUG") && !line.contains("Failed to load resource"))
-                        .toList());
+        browser.checkScripts();
     }
 
     private static String inUrl(String name) {
@@ -117,7 +113,18 @@ class ConsoleNamesTest {
         browser.fill("Content", text);
     }
 
+    /** Chooses a button that saves, and accepts the differences that it shows. */
+    private static void send(String button) {
+        browser.button(button);
+        browser.button("Save changes");
+    }
+
     private static void save() {
+        send("Save");
+        browser.await(SAVED);
+    }
+
+    private static void saveNew() {
         browser.button("Save");
         browser.await(SAVED);
     }
@@ -141,7 +148,7 @@ class ConsoleNamesTest {
         browser.button("New file");
         browser.fill("Name", ODD);
         browser.fill("Content", MARKUP);
-        save();
+        saveNew();
         browser.await(MARKUP);
         assertEquals(MARKUP, content("odd/" + ODD));
         assertNoMarkup();
@@ -196,7 +203,7 @@ class ConsoleNamesTest {
         assertEquals(List.of("taken"), children("new"));
         assertEquals("ada's", content("new/taken"));
         browser.fill("Name", "below/create");
-        save();
+        saveNew();
         assertEquals("bob's", content("new/below/create"));
     }
 
@@ -243,7 +250,7 @@ class ConsoleNamesTest {
         }
         assertNoMarkup();
         browser.button("Save");
-        browser.button("Save anyway");
+        send("Save anyway");
         browser.await(SAVED);
         assertEquals("{\"<b>\": 1, \"<b>\": 2}", content("shop/limits"));
 
@@ -298,7 +305,7 @@ class ConsoleNamesTest {
             cell.send("POST", "/v1/txn", JsonObject.of("then", List.of(write)).encode());
             open("raw");
             browser.await("an edit here would damage it");
-            assertEquals("Delete", browser.run("return document.querySelector('.choices').innerText"));
+            assertEquals("History\nDelete", browser.run("return document.querySelector('.choices').innerText"));
         }
     }
 
@@ -310,7 +317,7 @@ class ConsoleNamesTest {
         String changed = "This file was changed by ada at " + local(other.getString("modifiedAt"));
         browser.await(changed + ". If you save");
         assertEquals("TEXTAREA", browser.run("return document.activeElement.tagName"));
-        browser.button("Save");
+        send("Save");
         browser.await(changed + ". Nothing was saved");
         browser.await("retries: 5");
         assertEquals("workers: 8\nretries: 3\n", draft());
@@ -319,18 +326,21 @@ class ConsoleNamesTest {
         // The button replaces only the version that it stands beside.
         put("race/limits.yaml", "workers: 4\nretries: 6\n");
         browser.fill("Content", "workers: 8\nretries: 5\n");
-        browser.button("Replace the other version");
+        send("Replace the other version");
         browser.await("retries: 6");
         assertEquals("workers: 4\nretries: 6\n", content("race/limits.yaml"));
         browser.fill("Content", "workers: 8\nretries: 6\n");
         browser.button("Replace the other version");
+        // The differences are those from the other version, not from the one with which the edit began.
+        browser.await("Lines: 1 removed, 1 added.");
+        browser.button("Save changes");
         browser.await(SAVED);
         assertEquals("workers: 8\nretries: 6\n", content("race/limits.yaml"));
 
         edit("race/limits.yaml", "workers: 9\n");
         cell.send("DELETE", "/v1/nodes/ls/test/race?recursive=true", "");
         browser.await("This file was deleted while you edited it.");
-        browser.button("Save");
+        send("Save");
         browser.button("Create it again");
         browser.await(SAVED);
         assertEquals("workers: 9\n", content("race/limits.yaml"));
@@ -350,8 +360,10 @@ class ConsoleNamesTest {
         assertEquals("mine", draft());
 
         // To the cell, a token that has expired or was revoked is like this one.
+        browser.button("Save");
+        browser.await("Save these changes?");
         browser.run(
-                "sessionStorage.setItem('lockservice-token', 'revoked'); document.querySelector('.editor').requestSubmit()");
+                "sessionStorage.setItem('lockservice-token', 'revoked'); document.querySelector('dialog .main').click()");
         browser.await("Who are you?");
         browser.type("Token", "token-of-bob" + Browser.ENTER);
         browser.await("Check as");
@@ -379,7 +391,7 @@ class ConsoleNamesTest {
         edit("guarded/file", "mine");
         cell.send("PUT", "/v1/acls/ls/test/guarded/file", "{\"write\":\"admins\",\"change\":\"admins\"}");
         browser.await("not you");
-        browser.button("Save");
+        send("Save");
         browser.await("Your text is still here.");
         assertTrue(browser.run("return document.activeElement.innerText").contains("admins"));
         assertEquals("mine", draft());
@@ -395,7 +407,7 @@ class ConsoleNamesTest {
         browser.awaitValue(
                 "[...document.querySelectorAll('dd')].some(each => each.innerText.includes('admins'))", "false");
         browser.fill("Content", "x".repeat(300_000));
-        browser.button("Save");
+        send("Save");
         browser.await("at most 262144 bytes");
         assertEquals("old", content("guarded/file"));
     }
@@ -454,7 +466,7 @@ class ConsoleNamesTest {
         browser.await("This directory is empty.");
         browser.button("New file");
         browser.fill("Name", "key");
-        save();
+        saveNew();
         open("teams/shop");
         browser.button("Set ACLs");
         browser.fill("Read", "shop-team,<b>sales");
@@ -581,7 +593,7 @@ class ConsoleNamesTest {
         cell.send("POST", "/v1/cell/leader", "{\"replica\":2}");
         cell.replicas.stop(3, 2);
         try {
-            browser.button("Save");
+            send("Save");
             browser.await("Saving…");
             browser.await("The cell has no leader.");
             assertEquals("mine", draft());
@@ -595,27 +607,12 @@ class ConsoleNamesTest {
         assertEquals(2, node("failover/file").getInteger("contentGeneration"));
     }
 
-    /** Lets the page's next writes reach the cell, and loses their replies once the page's {@code lose} is called. */
-    private static void holdReplies(int count) {
-        browser.run("""
-                const real = fetch;
-                const lost = new Promise(resolve => window.lose = resolve);
-                window.held = 0;
-                window.fetch = async (path, request) => {
-                    const reply = await real(path, request);
-                    if (request.method === 'GET' || held === %d) return reply;
-                    held++;
-                    await lost;
-                    throw new TypeError('the connection broke');
-                };""".formatted(count));
-    }
-
     @Test
     void aSaveWhoseReplyIsLostIsNeitherRepeatedNorAConflict() throws Exception {
         put("lost/file", "old");
         edit("lost/file", "mine");
-        holdReplies(1);
-        browser.button("Save");
+        browser.holdReplies(1);
+        send("Save");
         browser.awaitValue("held", "1");
         assertEquals("mine", content("lost/file"));
         put("lost/file", "ada's later text");
@@ -625,9 +622,9 @@ class ConsoleNamesTest {
 
         browser.reload();
         edit("lost/file", "mine again");
-        holdReplies(5);
+        browser.holdReplies(5);
         browser.run("lose()");
-        browser.button("Save");
+        send("Save");
         browser.await("The change may have been made.");
         save();
         assertEquals("mine again", content("lost/file"));
@@ -662,7 +659,7 @@ class ConsoleNamesTest {
             browser.type("Token", "token-of-bob" + Browser.ENTER);
             browser.await("Log out");
             edit(file, "mine");
-            browser.button("Save");
+            send("Save");
             browser.await("The proxy must pass on the header Host: " + address);
 
             browser.open("http://" + address + "/cell/#/names/ls/test/" + inUrl(file));

@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import static io.lockservice.server.ConsoleCell.SESSION;
 
+import io.lockservice.process.Browser;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,12 @@
 package io.lockservice.server;
 
-import static io.lockservice.server.ConsoleCell.IMAGES;
+import static io.lockservice.process.Browser.IMAGES;
 import static io.lockservice.server.ConsoleCell.SESSION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Browser;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
 import java.nio.file.Path;

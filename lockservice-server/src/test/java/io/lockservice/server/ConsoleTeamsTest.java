@@ -1,11 +1,12 @@
 package io.lockservice.server;
 
-import static io.lockservice.server.ConsoleCell.IMAGES;
+import static io.lockservice.process.Browser.IMAGES;
 import static io.lockservice.server.ConsoleCell.SESSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Browser;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -145,6 +146,7 @@ class ConsoleTeamsTest {
         browser.button("Edit");
         browser.fill("Content", "open");
         browser.button("Save");
+        browser.button("Save changes");
         browser.await("may write; ask an operator");
         browser.button("Cancel");
         browser.answer(true);

@@ -1,8 +1,9 @@
 package io.lockservice.server;
 
-import static io.lockservice.server.ConsoleCell.IMAGES;
+import static io.lockservice.process.Browser.IMAGES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.process.Browser;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

@@ -30,13 +30,16 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "changes.js",
             "chart.js",
             "content.js",
+            "differences.js",
             "drafts.js",
             "drains.js",
             "editor.js",
             "events.js",
             "health.js",
+            "history.js",
             "instance.js",
             "json.js",
+            "keeping.js",
             "listing.js",
             "live.js",
             "locks.js",
@@ -47,6 +50,7 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "quotas.js",
             "replicas.js",
             "rights.js",
+            "rollback.js",
             "service.js",
             "services.js",
             "sessions.js",
@@ -54,7 +58,8 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "syntax.js",
             "table.js",
             "text.js",
-            "user.js");
+            "user.js",
+            "versions.js");
 
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
@@ -71,6 +76,7 @@ record ConsoleFile(String type, Buffer content, String tag) {
             files.put(ConsoleResource.PATH + "/htm.js", of("htm.js", htm()));
             byte[] yaml = read("/console/js-yaml/js-yaml.mjs");
             files.put(ConsoleResource.PATH + "/yaml.js", of("yaml.js", yaml));
+            files.put(ConsoleResource.PATH + "/jsdiff.js", of("jsdiff.js", read("/console/jsdiff/base.js")));
         } catch (IOException unreadable) {
             throw new UncheckedIOException("could not read the files of the console", unreadable);
         }
