@@ -6,24 +6,27 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.transport.Response;
+import io.lockservice.process.Browser;
 import io.lockservice.process.RunningProgram;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SpringSettingsIT extends ExampleFixture {
-    private static final String DIRECTORY = "/ls/local/examples/config";
+    private static final String DIRECTORY = "/ls/local/config/cafe";
     private static final String OFFER = "today: (.*)";
 
     @Test
-    void theOfferFollowsTheConsoleAndImportsWhileLeadersDie() throws Exception {
+    void theOfferFollowsTheConsoleAndImportsWhileLeadersDie(@TempDir Path directory) throws Exception {
         RunningProgram cafe = example("spring-settings");
         cafe.await("water for 0 cents");
 
-        RunningProgram importing = startImport();
+        RunningProgram importing = startImport("config");
         cell.killLeader();
         assertEquals(0, importing.exitStatus());
         cafe.await("coffee for 250 cents");
@@ -36,16 +39,56 @@ class SpringSettingsIT extends ExampleFixture {
         edit("tea", "milk\n  cents: free");
         cafe.await("keeps its settings.*'offer.cents'.*cafe.yml - 4:10");
 
-        assertEquals(0, startImport().exitStatus());
+        assertEquals(0, startImport("config").exitStatus());
         cafe.await("coffee for 250 cents");
+
+        assertEquals(0, startImport("bad-config", "--prune").exitStatus());
+        cafe.await("vinegar for 0 cents");
+        undoInTheConsole(cafe, directory);
         assertEquals(
-                List.of("water for 0 cents", "coffee for 250 cents", "tea for 250 cents", "coffee for 250 cents"),
+                List.of(
+                        "water for 0 cents",
+                        "coffee for 250 cents",
+                        "tea for 250 cents",
+                        "coffee for 250 cents",
+                        "vinegar for 0 cents",
+                        "coffee for 250 cents"),
                 cafe.all(OFFER));
     }
 
-    private RunningProgram startImport() throws IOException {
+    /** The leader dies between the dry run and the click. */
+    private void undoInTheConsole(RunningProgram cafe, Path directory) throws Exception {
+        cell.repair();
+        try (Browser browser = new Browser(directory)) {
+            // The ids begin at 1, so this is the replica after the leader.
+            int leader = cell.leader();
+            browser.open(cell.urls()[leader % cell.urls().length] + "/#/history" + DIRECTORY);
+            browser.await("aplication.yml");
+            browser.awaitValue("document.querySelector('.choices button')?.innerText", "Set the rule");
+            browser.button("Go back to before this");
+            browser.await("This makes 3 changes.");
+            browser.run("""
+                    const real = fetch;
+                    window.fetch = (path, request) => real(path, request).finally(() => {
+                        if (request.method === 'POST') window.repliedAt = Date.now();
+                    });""");
+            cell.kill(leader);
+            browser.dialogButton("Go back");
+            RunningProgram.Line old = cafe.awaitLine("today: coffee for 250 cents");
+            long printedAt = System.currentTimeMillis() - (System.nanoTime() - old.atNanos()) / 1_000_000;
+            browser.await("is back at revision");
+            System.out.printf(
+                    "the application had its old values %d ms after the reply to the rollback%n",
+                    printedAt - Long.parseLong(browser.run("return repliedAt")));
+            browser.go("names" + DIRECTORY, "Change ACLs");
+            browser.awaitRows("application.yml", "cafe.yml");
+        }
+    }
+
+    private RunningProgram startImport(String source, String... options) throws IOException {
         Path lockctl = Path.of("../../../lockservice-client/target/lockctl.jar");
-        return jar(lockctl, "import", "../spring-settings/config", DIRECTORY);
+        Stream<String> arguments = Stream.of("import", "../spring-settings/" + source, DIRECTORY);
+        return jar(lockctl, Stream.concat(arguments, Stream.of(options)).toArray(String[]::new));
     }
 
     /** The requests of the console's editor. */

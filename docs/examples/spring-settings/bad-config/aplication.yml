@@ -1,0 +1,3 @@
+# The name of this file has a slip, so no application reads it.
+offer:
+  cents: 250

@@ -1,0 +1,3 @@
+# Only for the application named cafe.
+offer:
+  drink: vinegar
