@@ -48,14 +48,14 @@ class UsageTest {
                     rm /ls/local/x --if-match 3               | needs a version such as 7.1
                     watch /ls/local/x --since 1-1             | 1-1' is not a whole number
                     cat /ls/local/x --revision 7.1            | looks like a version for --if-match
-            diff /ls/local/x --from 2027-01-31        | is a whole day
-            rollback /ls/local/x                      | Missing required option: '--to
-            history config                            | use /ls/local/config instead
-            history --limit 0                         | --limit must be at least 1
-            history keep /ls/local/x --for 1d         | give --versions
-            history keep /ls/local/x --versions 1 --inherit | give only --inherit
-            history keep /ls/local/x --versions 1 --for 30 | needs a duration with a unit
-            backup /                                  | is a directory or a device
+                    diff /ls/local/x --from 2027-01-31        | is a whole day
+                    rollback /ls/local/x                      | Missing required option: '--to
+                    history config                            | use /ls/local/config instead
+                    history --limit 0                         | --limit must be at least 1
+                    history keep /ls/local/x --for 1d         | give --versions
+                    history keep /ls/local/x --versions 1 --inherit | give only --inherit
+                    history keep /ls/local/x --versions 1 --for 30 | needs a duration with a unit
+                    backup /                                  | is a directory or a device
                     resolve ..                                | is not a valid name for a service
                     register web . --address a --port 1 -- true | is not a valid name for a service
                     register web 1 --address a --port 8,080 -- true | 8,080' is not a whole number
