@@ -12,6 +12,7 @@ import io.lockservice.replica.Input;
 import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Marks;
+import io.lockservice.sim.cluster.Subject;
 import io.lockservice.sim.cluster.Tuning;
 import io.lockservice.sim.cluster.Weather;
 import io.lockservice.sim.cluster.Wording;
@@ -336,8 +337,7 @@ final class Nemesis {
             // A configuration change is complete only once another voter has it on disk.
             boolean isKnown = cell.members().stream()
                     .filter(member -> member.voter() && member.id() != host.id() && isIntact(member))
-                    .anyMatch(member ->
-                            cluster.host(member.id()).disk().durablyChosenSlot() >= decided.configurationSlot());
+                    .anyMatch(member -> knows(cluster.host(member.id()), decided.configurationSlot()));
             if (!isKnown && decided.configurationSlot() > 1) {
                 return false;
             }
@@ -347,6 +347,13 @@ final class Nemesis {
                         .filter(member -> member.id() != host.id() && isIntact(member))
                         .map(Member::id)
                         .toList()));
+    }
+
+    /** A process that has found a peer's checkpoint unreadable knows less than its log says. */
+    private static boolean knows(Host host, long slot) {
+        Subject running = host.subject();
+        return host.disk().durablyChosenSlot() >= slot
+                && (running == null || running.status().chosenSlot() >= slot);
     }
 
     private boolean mayReconfigure() {
