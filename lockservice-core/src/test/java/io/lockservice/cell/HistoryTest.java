@@ -164,6 +164,33 @@ final class HistoryTest {
     }
 
     @Test
+    void aContentWithoutATimeIsKnownOnlyFromTheBeginningOfTheHistory() {
+        teams = Teams.unfinished();
+        put(A, FILE, "of a release without times");
+        begin();
+        teams.cell.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
+
+        Moment before = Moment.ofTime(999);
+        assertFailed(ProblemCode.VERSION_GONE, teams.ask(A, new Request.ReadVersion(name(FILE), before)));
+        assertFailed(ProblemCode.VERSION_GONE, teams.ask(A, new Request.PlanRollback(name(FILE), before, null, false)));
+        assertWas("of a release without times", A, new Request.ReadVersion(name(FILE), Moment.ofTime(1_000)));
+    }
+
+    @Test
+    void aMuchSmallerHeapTakesItsVersionsInSeveralCommands() {
+        for (int i = 0; i < 12_000; i++) {
+            put(OPERATOR, "config/f" + i / 20, "text " + i);
+        }
+        long limit = 800_000;
+
+        teams.cell.apply(new Command.LimitHeap(limit));
+        assertEquals(2_001, teams.cell.machine.pastVersions().size());
+        teams.cell.apply(new Command.SetTime(2_000));
+
+        assertTrue(teams.cell.machine.pastVersions().heapBytes() <= limit / 8);
+    }
+
+    @Test
     void aFileThatIsRewrittenAllTheTimeKeepsTwentyVersions() {
         long[] heap = new long[2];
         long last = 0;

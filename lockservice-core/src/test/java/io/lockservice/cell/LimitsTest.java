@@ -87,6 +87,7 @@ final class LimitsTest {
         known.put("EventLog.MOST_LONG_CHARS", 256L << 10);
         // These count only once the history has begun.
         known.putAll(Map.of("History.DEFAULT_VERSIONS", 20L, "History.HEAP_SHARE", 8L));
+        known.put("History.MOST_DROPPED", 10_000L);
         known.putAll(Map.of("HistoryRules.MOST", 2_000L, "PastVersion.FIXED_BYTES", 450L));
         // This one counts only with strict ACLs.
         known.put("AclRules.MOST", 2_000L);

@@ -182,6 +182,55 @@ final class RollbackTest {
     }
 
     @Test
+    void aProtectedContentDoesNotComeIntoTheFileOfAnotherTeam() {
+        teams.may(A, set("config/a/changed", A, null, null));
+        teams.may(A, delete("config/a/changed", false));
+        teams.may(B, write("config/a/changed", ""));
+        teams.may(B, set("config/a/changed", B, null, null));
+
+        assertFailed(ProblemCode.CANNOT_ROLL_BACK, teams.ask(OPERATOR, back("config", good)));
+    }
+
+    @Test
+    void aProtectedContentDoesNotRelyOnTheAclOfAFileThatTheRollbackDeletes() {
+        teams.may(A, set("config/a/old/gone", A, null, null));
+        teams.may(A, delete("config/a/old", true));
+        put("config/a/old");
+        teams.may(A, set("config/a/old", A, null, null));
+
+        assertRefused(ProblemCode.CANNOT_ROLL_BACK, "config/a/old/gone", back("config", good));
+    }
+
+    @Test
+    void aRefusalDoesNotNameAFileOfADeletedDirectoryThatTheCallerCouldNotRead() {
+        teams.may(OPERATOR, new Request.SetHistoryRule(new HistoryRule(name("config"), 1, 0)));
+        teams.may(A, set("config/a/old", A, null, null));
+        put("config/a/old/merger");
+        teams.may(A, delete("config/a/old", true));
+
+        String refusal = teams.mayNot(B, back("config", good));
+
+        assertFalse(refusal.contains("merger"), refusal);
+    }
+
+    @Test
+    void aLaterPartDoesNotTakeTheChangesOfOthersForItsOwn() {
+        teams.may(OPERATOR, new Request.SetHistoryRule(new HistoryRule(name("config/b"), 1, 0)));
+        put("config/a/changed", "config/b/other");
+        long base = machine.revision();
+        teams.may(B, delete("config/a/changed", false));
+        teams.may(B, write("config/b/other", "pushes out the good version"));
+
+        Moment to = Moment.ofRevision(good);
+        assertRefused(
+                ProblemCode.GENERATION_MISMATCH,
+                "config/a/changed",
+                new Request.PlanRollback(name("config/a"), to, base, true));
+        assertRefused(
+                ProblemCode.VERSION_GONE, "config/b/other", new Request.PlanRollback(name("config/b"), to, base, true));
+    }
+
+    @Test
     void aLargeRollbackGoesOnAlthoughItsOwnWritesPushOutVersions() {
         teams.may(OPERATOR, new Request.SetHistoryRule(new HistoryRule(name("config"), 1, 0)));
         Runnable all = () -> {

@@ -33,6 +33,9 @@ public final class History {
     /** The versions take at most this part of the {@link HeapLimit}. */
     public static final int HEAP_SHARE = 8;
 
+    /** How many versions one command drops for the heap, so that it is short also when the limit has just fallen. */
+    private static final int MOST_DROPPED = 10_000;
+
     private final Namespace namespace;
     private final HeapLimit limit;
     private final HistoryRules rules = new HistoryRules();
@@ -109,7 +112,9 @@ public final class History {
                 horizons.removed(name, was.get().acl().read());
             }
         });
-        while (limit.bytes() > 0 && versions.heapBytes() > limit.bytes() / HEAP_SHARE) {
+        for (int i = 0;
+                i < MOST_DROPPED && limit.bytes() > 0 && versions.heapBytes() > limit.bytes() / HEAP_SHARE;
+                i++) {
             // So one team's flood of writes does not cost the others their history.
             drop(
                     Check.present(versions.oldestOfLargestOwner(), "only versions take heap")
@@ -193,7 +198,13 @@ public final class History {
             index--;
         }
         Version found = index < all.size() ? all.get(index).version() : current(name);
-        return found.since().isAfter(moment) ? null : found;
+        return hasBegun(name, found, moment) ? found : null;
+    }
+
+    /** Whether {@code version} is known to have begun by {@code moment}. A write without a time was at some time before the history began. */
+    public boolean hasBegun(Name name, Version version, Moment moment) {
+        boolean isUndated = moment.isTime() && version.since().timeMs() == 0;
+        return !(isUndated ? began(name) : version.since()).isAfter(moment);
     }
 
     /** From when on every child of {@code directory} that has changed has versions. */

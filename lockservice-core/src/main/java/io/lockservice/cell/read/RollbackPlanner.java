@@ -1,5 +1,6 @@
 package io.lockservice.cell.read;
 
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
@@ -13,6 +14,7 @@ import io.lockservice.api.history.RollbackStep.Action;
 import io.lockservice.cell.acl.Rights;
 import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.Horizons.Horizon;
+import io.lockservice.cell.history.PastVersion;
 import io.lockservice.cell.history.Version;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Acl;
@@ -140,7 +142,7 @@ final class RollbackPlanner {
     /** Adds the steps for one name. Returns why that is not possible, or null. */
     private @Nullable Problem plan(Name name) {
         Version now = history.current(name);
-        if (!now.since().isAfter(request.to())
+        if (history.hasBegun(name, now, request.to())
                 || (!name.equals(request.name()) && history.rules().versionsFor(name) == 0)) {
             return null;
         }
@@ -151,10 +153,13 @@ final class RollbackPlanner {
             return hidden();
         } else if (then == null) {
             // The write of an earlier part can have pushed out the version that it has brought back.
-            return isNewer && request.isResumed() ? null : reads.gone(name);
+            boolean isDone = isNewer
+                    && request.isResumed()
+                    && ClientCall.nameOf(principal).equals(now.author());
+            return isDone ? null : gone(name, lastAcl(name, now).read());
         } else if (then.isSameAs(now)) {
             return null;
-        } else if (isNewer && !(request.isResumed() && now.kind() == null)) {
+        } else if (isNewer) {
             return new Problem(
                     ProblemCode.GENERATION_MISMATCH,
                     "'" + name + "' was changed in revision " + now.since().revision() + ", after " + base
@@ -162,6 +167,15 @@ final class RollbackPlanner {
         }
         Problem denied = rights.denied(name, Right.WRITE, principal);
         return denied == null ? replace(name, now, then) : denied;
+    }
+
+    /** The ACLs of a deleted node still protect its name. */
+    private Acl lastAcl(Name name, Version now) {
+        List<PastVersion> all = history.versions().of(name);
+        return (now.kind() != null || all.isEmpty()
+                        ? now
+                        : all.get(all.size() - 1).version())
+                .acl();
     }
 
     private @Nullable Problem replace(Name name, Version now, Version then) {
@@ -176,7 +190,7 @@ final class RollbackPlanner {
                                     + "' cannot come back, because an ephemeral node, a lock or a directory with other nodes has its name; delete that first");
         } else if (then.kind() == null) {
             return null;
-        } else if (isUpdate ? wouldPublish(then.acl(), now.acl()) : wouldLose(then.acl(), state.inheritedAcl(name))) {
+        } else if (isUpdate ? wouldPublish(then.acl(), now.acl()) : wouldLose(name, then.acl())) {
             return new Problem(
                     ProblemCode.CANNOT_ROLL_BACK,
                     "'" + name + "' had ACLs that it would not have now, and a rollback sets none; "
@@ -216,14 +230,20 @@ final class RollbackPlanner {
         return new Condition.Version(node.instance(), node.contentGeneration());
     }
 
-    /** Whether a content that an ACL has protected would come into a file that everybody may read. */
+    /** Whether a content that an ACL has protected would come into a file with other readers. */
     private static boolean wouldPublish(Acl then, Acl now) {
-        return then.read() != null && now.read() == null;
+        return then.read() != null && !then.read().equals(now.read());
     }
 
-    private static boolean wouldLose(Acl then, Acl inherited) {
+    /** Whether a new node would not inherit these ACLs. A file above it makes way for a directory, which must inherit them too. */
+    private boolean wouldLose(Name name, Acl then) {
+        Acl inherited = state.inheritedAcl(name);
+        Name above = state.namespace().inheritsFrom(name);
+        Node parent = above == null ? null : state.namespace().find(above);
         return Stream.of(Right.values())
-                .anyMatch(right -> then.of(right) != null && !Objects.equals(then.of(right), inherited.of(right)));
+                        .anyMatch(
+                                right -> then.of(right) != null && !Objects.equals(then.of(right), inherited.of(right)))
+                || (parent != null && !parent.isDirectory() && wouldLose(parent.name(), then));
     }
 
     /** Divides the steps into transactions. Only the first one gets its contents. */
