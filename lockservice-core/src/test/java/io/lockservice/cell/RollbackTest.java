@@ -192,6 +192,18 @@ final class RollbackTest {
     }
 
     @Test
+    void aFileThatHasGotMoreReadersGoesBackButOneForEverybodyDoesNot() {
+        teams.may(A, set("config/a/changed", A, null, null));
+        put("config/a/changed");
+        teams.may(A, set("config/a/changed", null, null, null));
+        assertRefused(ProblemCode.CANNOT_ROLL_BACK, "config/a/changed", back("config", good));
+
+        teams.may(A, set("config/a/changed", "a,b", null, null));
+
+        assertEquals(List.of("update changed"), rollBack("config", good));
+    }
+
+    @Test
     void aProtectedContentDoesNotRelyOnTheAclOfAFileThatTheRollbackDeletes() {
         teams.may(A, set("config/a/old/gone", A, null, null));
         teams.may(A, delete("config/a/old", true));

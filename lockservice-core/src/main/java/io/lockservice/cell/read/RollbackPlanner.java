@@ -190,7 +190,7 @@ final class RollbackPlanner {
                                     + "' cannot come back, because an ephemeral node, a lock or a directory with other nodes has its name; delete that first");
         } else if (then.kind() == null) {
             return null;
-        } else if (isUpdate ? wouldPublish(then.acl(), now.acl()) : wouldLose(name, then.acl())) {
+        } else if (isUpdate ? wouldPublish(name, then.acl(), now.acl()) : wouldLose(name, then.acl())) {
             return new Problem(
                     ProblemCode.CANNOT_ROLL_BACK,
                     "'" + name + "' had ACLs that it would not have now, and a rollback sets none; "
@@ -230,9 +230,18 @@ final class RollbackPlanner {
         return new Condition.Version(node.instance(), node.contentGeneration());
     }
 
-    /** Whether a content that an ACL has protected would come into a file with other readers. */
-    private static boolean wouldPublish(Acl then, Acl now) {
-        return then.read() != null && !then.read().equals(now.read());
+    /**
+     * Whether a content that an ACL has protected would come into a file for everybody, or into another file with other readers. A file
+     * that has been there all the time has its new readers from somebody who was allowed to choose them.
+     */
+    private boolean wouldPublish(Name name, Acl then, Acl now) {
+        if (then.read() == null || Objects.equals(then.read(), now.read())) {
+            return false;
+        }
+        return now.read() == null
+                || history.versions().of(name).stream()
+                        .anyMatch(past -> past.until().isAfter(request.to())
+                                && past.version().kind() != NodeKind.FILE);
     }
 
     /** Whether a new node would not inherit these ACLs. A file above it makes way for a directory, which must inherit them too. */
