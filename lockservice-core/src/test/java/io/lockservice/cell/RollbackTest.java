@@ -145,6 +145,16 @@ final class RollbackTest {
     }
 
     @Test
+    void aVersionThatIsGoneDoesNotStopADeletedOrNewDirectoryBesideIt() {
+        teams.may(A, delete("config/b", true));
+        put("config/c/made", "config/password");
+        teams.may(OPERATOR, new Request.EraseHistory(name("config/password")));
+
+        assertEquals(List.of("create b", "create other"), rollBack("config/b", good));
+        assertEquals(List.of("delete made", "delete c"), rollBack("config/c", good));
+    }
+
+    @Test
     void aDirectoryCannotGoBackToBeforeItsHistory() {
         put("plain/deleted");
         long early = machine.revision();

@@ -179,7 +179,12 @@ final class StateInvariants {
         assertEquals(contentBytes, history.versions().contentBytes());
         assertTrue(
                 state.heapLimit().bytes() == 0 || heapBytes <= state.heapLimit().bytes() / 8, "too many versions");
-        history.horizons().all().forEach(each -> assertNotNull(state.namespace().find(each.node()), each::toString));
+        history.horizons()
+                .all()
+                .forEach(each -> assertTrue(
+                        state.namespace().find(each.node()) != null
+                                || !history.versions().of(each.node()).isEmpty(),
+                        each::toString));
     }
 
     private static void add(Map<String, Set<Name>> index, String session, Node node) {

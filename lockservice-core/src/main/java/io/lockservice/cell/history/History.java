@@ -45,7 +45,7 @@ public final class History {
     public History(Namespace namespace, HeapLimit limit) {
         this.namespace = namespace;
         this.limit = limit;
-        horizons = new Horizons(namespace);
+        horizons = new Horizons(namespace, versions);
     }
 
     public HistoryRules rules() {
@@ -108,7 +108,7 @@ public final class History {
     public void record(Map<Name, Optional<Node>> before, Mark now, @Nullable String principal) {
         before.forEach((name, was) -> record(name, was.orElse(null), namespace.find(name), now, principal));
         before.forEach((name, was) -> {
-            if (was.isPresent() && namespace.find(name) == null) {
+            if (was.isPresent()) {
                 horizons.removed(name, was.get().acl().read());
             }
         });
@@ -139,7 +139,11 @@ public final class History {
             versions.add(new PastVersion(
                     name, version(name, was), versions.next(now.revision()), now.timeMs(), author, owner));
         }
-        drop(name, versions.of(name).size() - most);
+        // A name that keeps a history has versions afterwards, so no horizon moves.
+        int beyond = versions.of(name).size() - most;
+        if (beyond > 0) {
+            versions.drop(name, beyond);
+        }
     }
 
     private static @Nullable Node permanent(@Nullable Node node) {
@@ -166,16 +170,19 @@ public final class History {
     }
 
     private void drop(Name name, int count) {
-        if (count <= 0) {
+        if (count == 0) {
             return;
         }
-        List<PastVersion> all = versions.of(name);
-        if (count == all.size() && rules.versionsFor(name) > 0) {
-            PastVersion last = all.get(count - 1);
-            Node node = namespace.find(name);
-            horizons.lose(name, last.until(), (node == null ? last.version().acl() : node.acl()).read());
-        }
+        PastVersion last = versions.of(name).get(count - 1);
         versions.drop(name, count);
+        if (versions.of(name).isEmpty()) {
+            Node node = namespace.find(name);
+            String readAcl = (node == null ? last.version().acl() : node.acl()).read();
+            if (rules.versionsFor(name) > 0) {
+                horizons.lose(name, last.until(), readAcl);
+            }
+            horizons.removed(name, readAcl);
+        }
     }
 
     /** What a name holds now. */

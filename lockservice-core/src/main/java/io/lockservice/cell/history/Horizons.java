@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How far back the history is complete. A name without versions has not changed since its horizon. Without this table, a rollback could not
- * tell such a name from a deleted file whose versions are gone. Only a node that exists has an entry, so the table cannot outgrow the nodes.
+ * tell such a name from a deleted file whose versions are gone. Only a name with a node or with versions has an entry, so the table cannot outgrow those.
  */
 public final class Horizons implements Table {
     private final Namespace namespace;
+    private final PastVersions versions;
     private final TreeMap<Name, Horizon> entries = new TreeMap<>();
     private long sum;
     private long heapBytes;
@@ -28,7 +29,7 @@ public final class Horizons implements Table {
      * What is not known below one node.
      *
      * @param began when the history began for all that is at and below the node
-     * @param lost the newest change that was forgotten, of a child or below a child that has gone
+     * @param lost the newest change that was forgotten, of a child or below a child that is forgotten too
      * @param lostName the name of that change
      * @param lostAcl who could read that name then; null for everybody
      */
@@ -51,8 +52,9 @@ public final class Horizons implements Table {
         }
     }
 
-    Horizons(Namespace namespace) {
+    Horizons(Namespace namespace, PastVersions versions) {
         this.namespace = namespace;
+        this.versions = versions;
     }
 
     /** Adds or replaces an entry. */
@@ -69,6 +71,10 @@ public final class Horizons implements Table {
         }
     }
 
+    private boolean isKnown(Name name) {
+        return namespace.find(name) != null || !versions.of(name).isEmpty();
+    }
+
     private Horizon at(Name node) {
         Horizon found = entries.get(node);
         return found == null ? new Horizon(node, Mark.START, Mark.START, node, null) : found;
@@ -76,7 +82,7 @@ public final class Horizons implements Table {
 
     /** The history at and below {@code name} has no changes before {@code mark}. */
     void begin(Name name, Mark mark) {
-        if (namespace.find(name) == null) {
+        if (!isKnown(name)) {
             lose(name, mark, null);
         } else {
             Horizon old = at(name);
@@ -93,7 +99,7 @@ public final class Horizons implements Table {
         Name above = place;
         do {
             above = Check.present(above.parent(), "the root never changes or goes");
-        } while (namespace.find(above) == null);
+        } while (!isKnown(above));
         Horizon old = at(above);
         Mark lost = old.lost().max(mark);
         put(
@@ -102,9 +108,9 @@ public final class Horizons implements Table {
                         : new Horizon(above, old.began(), lost, old.lostName(), old.lostAcl()));
     }
 
-    /** Passes the entry of a node that has gone on to the nearest node above. */
+    /** Passes the entry of a name on to the nearest name above, if the name has neither a node nor versions any more. */
     void removed(Name name, @Nullable String readAcl) {
-        Horizon gone = entries.remove(name);
+        Horizon gone = entries.containsKey(name) && !isKnown(name) ? entries.remove(name) : null;
         if (gone != null) {
             count(gone, -1);
             lose(name, gone.began(), name, readAcl);
@@ -119,16 +125,20 @@ public final class Horizons implements Table {
         return above == null || name.equals(rule) ? own : own.max(began(above, rule));
     }
 
-    /** The newest change of a child of {@code directory} that may be forgotten. What was lost above it since its creation is of other names. */
+    /** The newest change of a child of {@code directory} that may be forgotten. What was lost above it since it is known is of other names. */
     Mark lostIn(@Nullable Name directory) {
         if (directory == null) {
             return Mark.START;
         }
+        Mark inherited = lostIn(directory.parent());
         Node node = namespace.find(directory);
-        Mark above = lostIn(directory.parent());
-        Mark inherited = node == null
-                ? above
-                : above.min(new Mark(node.instance(), node.stamp().createdAt()));
+        if (node != null) {
+            inherited = inherited.min(new Mark(node.instance(), node.stamp().createdAt()));
+        }
+        List<PastVersion> own = versions.of(directory);
+        if (!own.isEmpty()) {
+            inherited = inherited.min(own.get(0).version().since());
+        }
         return at(directory).lost().max(inherited);
     }
 

@@ -77,6 +77,13 @@ final class RollbackPlanner {
             names.add(name);
         }
         names.add(top);
+        Long base = request.unchangedSince();
+        if (problem == null && base != null && base > state.revision()) {
+            problem = Problem.badField(
+                    "unchangedSince",
+                    "the cell is at revision " + state.revision() + ", so " + base
+                            + " is from another cell; check the revision and the cell");
+        }
         if (problem == null) {
             problem = incomplete(top, names.size() > 1);
         }

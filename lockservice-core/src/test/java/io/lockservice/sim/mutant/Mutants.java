@@ -525,8 +525,8 @@ final class Mutants {
             new Mutant(
                     "a deleted file is forgotten without a note in the horizons",
                     "cell/history/History",
-                    "if (count == all.size() && rules.versionsFor(name) > 0) {",
-                    "if (count == all.size() && rules.versionsFor(name) > 0 && namespace.find(name) != null) {"),
+                    "if (rules.versionsFor(name) > 0) {",
+                    "if (rules.versionsFor(name) > 0 && node != null) {"),
             new Mutant(
                     "an earlier version is read without its ACL",
                     "cell/read/HistoryReads",
