@@ -229,7 +229,7 @@ class HistoryCommandsTest {
         assertTrue(run("history ~/a").done().out().contains(time));
         assertTrue(
                 run("rollback ~ --to " + time).succeeded().out().matches("no differences; .* back to " + time + "\n"));
-        run("rollback ~ --to " + revision + " --unchanged-since 999999999").failed(1, "is from another cell");
+        run("rollback ~ --to " + revision + " --unchanged-since 999999999").failed(2, "is from another cell");
     }
 
     @Test
@@ -292,7 +292,8 @@ class HistoryCommandsTest {
                     .failedAfterWaiting(1, "stopped after 5 of 6 changes");
 
             Ran.of(small.urls(), "", words("rm -r /ls/local/a")).done();
-            String rest = stopped.err().split("`lockctl |`", -1)[1];
+            assertTrue(stopped.err().contains("--to 7 --dry-run` shows the way back"), stopped.err());
+            String rest = stopped.err().split("`lockctl |`", -1)[3];
             assertTrue(Ran.of(small.urls(), "", words(rest)).succeeded().out().contains("1 created"));
         }
     }

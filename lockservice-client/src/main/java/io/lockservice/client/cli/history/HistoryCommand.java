@@ -198,7 +198,7 @@ public final class HistoryCommand extends PastCommand {
         @Override
         void work(TreeCalls cell) throws InterruptedException {
             cell.call(reason.on(HistoryApi.eraseHistory(named(name))));
-            done(shell(), named(name), " has no earlier versions any more");
+            done(shell(), named(name), " has no earlier versions any more; its current content stays");
         }
     }
 

@@ -2,12 +2,10 @@ package io.lockservice.client.cli.history;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.history.Moment;
 import io.lockservice.api.history.RollbackStep;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.calls.HistoryApi;
-import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.tree.ChangeReport;
@@ -59,12 +57,6 @@ public final class RollbackCommand extends PastCommand {
         String top = named(name);
         Moment to = Moments.read(shell(), "--to", givenTo);
         HistoryApi.Rollback plan = cell.call(HistoryApi.planRollback(top, to, unchangedSince));
-        if (unchangedSince != null && unchangedSince > plan.revision()) {
-            throw CommandFailure.refused(
-                    ProblemCode.GENERATION_MISMATCH.label(),
-                    "nothing was changed: the cell is at revision " + plan.revision() + ", so " + unchangedSince
-                            + " is from another cell; check --unchanged-since and --cell");
-        }
         ObjectNode summary = JsonNodeFactory.instance.objectNode();
         summary.set("to", Moments.json(to));
         List<String> kept = plan.changes().stream()
@@ -85,7 +77,8 @@ public final class RollbackCommand extends PastCommand {
                 .put("transactions", result.transactions())
                 .put("count", result.count())
                 .put("dryRun", isDryRun);
-        String undo = isDryRun || result.count() == 0 ? null : undo(cell, plan, result.revision());
+        String undo =
+                isDryRun || result.count() == 0 ? null : cell.undoCommand(top, plan.revision(), result.revision());
         report(cell, to, plan, result, summary.put("undo", undo));
         if (undo != null && !shell().json()) {
             console().line("to undo this: " + undo);
@@ -100,6 +93,11 @@ public final class RollbackCommand extends PastCommand {
         int transactions = 0;
         long revision = plan.revision();
         String after = "";
+        // It has no guard: one of the parts may have an unknown outcome, and others may write between them.
+        String back = cell.rollbackCommand(named(name), Long.toString(plan.revision()));
+        if (plan.transactions() > 1) {
+            progress.warn("if it stops halfway, `" + back + " --dry-run` shows the way back");
+        }
         try {
             do {
                 progress.at("writing", count + " of " + plan.count() + " changes");
@@ -116,15 +114,13 @@ public final class RollbackCommand extends PastCommand {
             if (count > 0) {
                 // A time such as 10m means another moment when the user repeats it.
                 String again = cell.rollbackCommand(named(name), Moments.argument(to));
-                progress.warn("stopped after " + count + " of " + plan.count() + " changes; `" + again
-                        + "` does the rest, and `" + undo(cell, plan, revision) + "` undoes them");
+                progress.warn(
+                        "stopped after " + (failure.outcomeUnknown() ? "at least " : "") + count + " of " + plan.count()
+                                + " changes; `" + again + "` does the rest, and `" + back
+                                + "` undoes them. Both also undo what others have changed there since, so look first with --dry-run");
             }
             throw failure;
         }
-    }
-
-    private String undo(TreeCalls cell, HistoryApi.Rollback plan, long revision) {
-        return cell.undoCommand(named(name), plan.revision(), revision);
     }
 
     private void report(

@@ -146,7 +146,7 @@ public final class RollbackResource {
                     ProblemCode.CANNOT_ROLL_BACK,
                     "the rollback of '" + request.name() + "' has " + plan.changes() + " changes and needs "
                             + plan.transactions()
-                            + " transactions, so it would not be atomic; do it in parts, or roll back less");
+                            + " transactions, so it would not be atomic; do it in parts with inParts, or roll back less");
         }
         return plan.transactions() > 1 && changesLeft == 0 ? changedMeanwhile("'" + request.name() + "'") : null;
     }
