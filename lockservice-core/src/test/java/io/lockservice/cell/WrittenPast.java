@@ -79,6 +79,8 @@ public final class WrittenPast {
     }
 
     /**
+     * A past without any change yet.
+     *
      * @param top the tree. Its ACLs must list nobody, and it must need no rule from above it
      * @param fail throws with this text
      */
@@ -122,7 +124,11 @@ public final class WrittenPast {
     private void changeRule(Name name, @Nullable HistoryRule rule, When when) {
         if (isInTree(name)) {
             Map<Name, HistoryRule> changed = new HashMap<>(rules.lastEntry().getValue());
-            changed.compute(name, (same, old) -> rule);
+            if (rule == null) {
+                changed.remove(name);
+            } else {
+                changed.put(name, rule);
+            }
             rules.put(when.revision(), changed);
             rulesChanged = when;
             permanent.keySet().forEach(this::applyRule);

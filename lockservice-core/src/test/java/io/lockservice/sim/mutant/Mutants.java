@@ -469,7 +469,7 @@ final class Mutants {
             new Mutant(
                     "the creator of a lock releases it by force",
                     "cell/acl/Permissions",
-                    "teams.isNamed(lock, Right.CHANGE, principal)",
+                    "teams.isNamed(name, Right.CHANGE, principal)",
                     "true"),
             new Mutant(
                     "every team may set the ACLs of the root",
@@ -477,10 +477,7 @@ final class Mutants {
                     "case CHANGE -> isCreator(name, principal);",
                     "case CHANGE -> true;"),
             new Mutant(
-                    "a team sees the events of a deleted secret",
-                    "cell/acl/Rights",
-                    "event.readAcl() == null ||",
-                    "true ||"),
+                    "a team sees the events of a deleted secret", "cell/acl/Rights", "readAcl == null ||", "true ||"),
             new Mutant(
                     "a team deletes the lock of another",
                     "cell/acl/OwnershipChecks",
@@ -525,8 +522,8 @@ final class Mutants {
             new Mutant(
                     "a deleted file is forgotten without a note in the horizons",
                     "cell/history/History",
-                    "if (rules.versionsFor(name) > 0) {",
-                    "if (rules.versionsFor(name) > 0 && node != null) {"),
+                    "horizons.lose(name, last.until(), readAcl);",
+                    "if (node != null) { horizons.lose(name, last.until(), readAcl); }"),
             new Mutant(
                     "an earlier version is read without its ACL",
                     "cell/read/HistoryReads",
