@@ -42,6 +42,7 @@ import io.lockservice.cell.state.State;
 import io.lockservice.cell.state.Usage;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.HeapLimit;
+import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.NodeObserver;
 import io.lockservice.cell.table.Session;
@@ -54,6 +55,7 @@ import io.lockservice.request.Action;
 import io.lockservice.request.Operation;
 import io.lockservice.request.Right;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import java.util.Collection;
 import java.util.Collections;
@@ -669,21 +671,37 @@ public final class StateMachine {
      */
     public static StateMachine restore(
             String cell, int firstMaxContentBytes, Iterator<Map.Entry<byte[], byte[]>> records) {
+        return restore(cell, firstMaxContentBytes, records, null);
+    }
+
+    /**
+     * The same, but need not hash the nodes. Another version may have given them another meaning, so it hashes them all the same unless the
+     * cell has finished its upgrade to this one.
+     *
+     * @param provedDigest what {@link #digestOf} has returned for these records; null if that is unknown
+     */
+    public static StateMachine restore(
+            String cell,
+            int firstMaxContentBytes,
+            Iterator<Map.Entry<byte[], byte[]>> records,
+            @Nullable Long provedDigest) {
         StateMachine machine = new StateMachine(cell, firstMaxContentBytes);
         while (records.hasNext()) {
             Map.Entry<byte[], byte[]> record = records.next();
             machine.restore(record.getKey(), record.getValue());
+        }
+        Namespace nodes = machine.state.namespace();
+        if (provedDigest != null && machine.level().oldest() == Version.CURRENT) {
+            nodes.endLoad(provedDigest - (machine.digest() - nodes.sum()));
+        } else {
+            nodes.endLoad(nodes.checkedSum());
         }
         return machine;
     }
 
     private void restore(byte[] key, byte[] value) {
         if (StateRecords.isNode(key)) {
-            Node node = StateRecords.node(key, value);
-            if (!node.hasItsContent()) {
-                throw new WireException("the content of '" + node.name() + "' does not match its checksum");
-            }
-            state.restore(node);
+            state.load(StateRecords.node(key, value));
         } else if (StateRecords.isPastVersion(key)) {
             PastVersion past = StateRecords.pastVersion(key, value);
             if (!past.hasItsContent()) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes a checkpoint as key-value records in ascending order: a header with the key 0, then the records of the state. */
 public final class CheckpointCodec {
@@ -75,9 +76,26 @@ public final class CheckpointCodec {
      */
     public static RestoredCheckpoint read(
             String cell, int maxContentBytes, Iterator<Map.Entry<byte[], byte[]>> records) {
+        return read(headerOf(cell, records), maxContentBytes, records, null);
+    }
+
+    /**
+     * Same as {@link #read}, for records that have passed {@link #prove}, and whose file has not changed since. If this version has proved
+     * them, their digest is taken from the header.
+     */
+    public static RestoredCheckpoint readProved(
+            String cell, int maxContentBytes, Iterator<Map.Entry<byte[], byte[]>> records) {
         Header header = headerOf(cell, records);
-        StateMachine state =
-                fitting(() -> StateMachine.restore(cell, maxContentBytes, new Ascending(HEADER_KEY, records)));
+        return read(header, maxContentBytes, records, header.digest());
+    }
+
+    private static RestoredCheckpoint read(
+            Header header,
+            int maxContentBytes,
+            Iterator<Map.Entry<byte[], byte[]>> records,
+            @Nullable Long provedDigest) {
+        StateMachine state = fitting(() ->
+                StateMachine.restore(header.cell(), maxContentBytes, new Ascending(HEADER_KEY, records), provedDigest));
         header.expectDigest(state.digest());
         if (state.revision() != header.revision() || state.epoch() != header.epoch()) {
             throw new WireException("the header says revision " + header.revision() + " and epoch " + header.epoch()

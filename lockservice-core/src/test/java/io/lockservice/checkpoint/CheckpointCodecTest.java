@@ -15,15 +15,18 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
+import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -49,6 +52,33 @@ class CheckpointCodecTest {
         assertEquals(9, restored.slot());
         assertEquals(THREE, restored.configuration());
         assertEquals(state.digest(), restored.state().digest());
+    }
+
+    @Test
+    void aProvedCheckpointGivesTheSameStateWithoutHashingItsNodes() {
+        records();
+        state.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
+        StateMachine loaded =
+                CheckpointCodec.readProved("test", 1_000, records().iterator()).state();
+
+        Command delete = new Command.Client(
+                state.epoch(),
+                new RequestId(2, 1, 1, 0),
+                ClientCall.of(new Request.DeleteNode(name("d"), true, Condition.NONE)));
+        assertEquals(state.apply(delete), loaded.apply(delete));
+        assertEquals(state.digest(), loaded.digest());
+        assertEquals(state.digest(), loaded.recomputedDigest());
+        assertEquals(state.heapBytes(), loaded.heapBytes());
+        assertEquals(state.subtree(state.root()), loaded.subtree(state.root()));
+    }
+
+    @Test
+    void aCheckpointThatAnotherVersionMayHaveProvedIsHashedAgain() {
+        List<Map.Entry<byte[], byte[]>> records = records();
+        assertTrue(records.removeIf(
+                each -> Arrays.equals(each.getKey(), "\3/ls/test/d/f".getBytes(StandardCharsets.UTF_8))));
+
+        assertThrows(WireException.class, () -> CheckpointCodec.readProved("test", 1_000, records.iterator()));
     }
 
     /** Formats of released versions must stay readable. This is version 1. */

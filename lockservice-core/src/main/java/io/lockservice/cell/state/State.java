@@ -651,16 +651,30 @@ public final class State {
         timeMs = counters.timeMs();
     }
 
-    /** Puts a node back as it was, and updates the derived indexes. */
-    public void restore(Node node) {
+    /** Adds the next node of a checkpoint, see {@link Namespace#load}. */
+    public void load(Node node) {
+        namespace.load(node);
+        indexUsers(node);
+    }
+
+    /** Puts a node back as it was. */
+    private void restore(Node node) {
         namespace.put(node);
+        indexUsers(node);
+    }
+
+    private void indexUsers(Node node) {
         if (node.owner() != null) {
             sessions.of(node.owner()).ephemerals().add(node.name());
         }
-        node.lock().holders().forEach(hold -> sessions.of(hold.session()).held().add(node.name()));
-        node.lock()
-                .queue()
-                .forEach(place -> sessions.of(place.session()).waiting().add(node.name()));
+        if (node.lock().isInUse()) {
+            node.lock()
+                    .holders()
+                    .forEach(hold -> sessions.of(hold.session()).held().add(node.name()));
+            node.lock()
+                    .queue()
+                    .forEach(place -> sessions.of(place.session()).waiting().add(node.name()));
+        }
     }
 
     private void forget(Node node) {

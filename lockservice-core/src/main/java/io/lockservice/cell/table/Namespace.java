@@ -3,6 +3,7 @@ package io.lockservice.cell.table;
 import io.lockservice.api.Name;
 import io.lockservice.check.Check;
 import io.lockservice.request.Span;
+import io.lockservice.wire.WireException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +34,11 @@ public final class Namespace implements Table {
     /** Only looked up, and iterated where the order does not matter. */
     private final Map<Name, Node> nodes = new HashMap<>();
 
-    private final TreeSet<Name> names = new TreeSet<>();
+    private TreeSet<Name> names = new TreeSet<>();
+
+    /** The names that {@link #load} has added, in order. */
+    private List<Name> loaded = new ArrayList<>(0);
+
     private final TreeSet<Name> locksInUse = new TreeSet<>();
     private final TreeSet<Name> contended = new TreeSet<>();
     private final TreeSet<Name> grantable = new TreeSet<>();
@@ -130,6 +135,40 @@ public final class Namespace implements Table {
         }
         changed(node.name(), before);
         observer.changed(node.name(), before != null && before.aclGeneration() != node.aclGeneration());
+        count(before, node);
+    }
+
+    /** Adds the next node of a checkpoint, which has them in name order. The order and the sum are missing until {@link #endLoad}. */
+    public void load(Node node) {
+        Node before = nodes.put(node.name(), node);
+        if (before == null) {
+            loaded.add(node.name());
+        }
+        count(before, node);
+    }
+
+    /** Completes {@link #load}. {@code ofHashes} becomes the {@link #sum}. */
+    public void endLoad(long ofHashes) {
+        names = AscendingNames.toTree(loaded);
+        names.add(root);
+        loaded = new ArrayList<>(0);
+        unsummed.clear();
+        sum = ofHashes;
+    }
+
+    /** The sum of the hashes of all nodes. Throws {@link WireException} if a content does not match its checksum. */
+    public long checkedSum() {
+        long all = 0;
+        for (Node node : nodes.values()) {
+            if (!node.hasItsContent()) {
+                throw new WireException("the content of '" + node.name() + "' does not match its checksum");
+            }
+            all += node.hash();
+        }
+        return all;
+    }
+
+    private void count(@Nullable Node before, Node node) {
         charge(node, node.heapBytesBeyond(before), before == null ? Lock.NEW : before.lock(), node.lock());
         totals.changed(before, node);
         restricted += (isRestricted(node) ? 1 : 0) - (before != null && isRestricted(before) ? 1 : 0);

@@ -10,6 +10,7 @@ import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
 import io.lockservice.wire.WireException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -30,39 +31,33 @@ import org.mapdb.Serializer;
  * <p>All methods block. Exceptions of MapDB are converted to {@link IOException}s.
  */
 final class CheckpointFile {
-    /** Sync after this many bytes of records. An fsync of the journal has to wait until such a chunk is written. */
-    private static final long FORCE_EVERY_BYTES = 512 << 10;
-
     private static final String RECORDS = "records";
 
     private CheckpointFile() {}
 
     /**
-     * Writes {@code checkpoint} to {@code file}, which must not exist. Syncs in small chunks, because an fsync of the
-     * journal would otherwise wait for the whole file ("Paxos Made Live", section 6.3). On return the content is
-     * durable, but the name of the file is not.
+     * Writes {@code checkpoint} to {@code file}, which must not exist. On return the content is durable, but the name of the file is not.
      */
     static CheckpointName write(Path file, String cell, Checkpoint checkpoint, CheckpointWork work) throws IOException {
-        inMapDb(() -> {
-            try (DB db = DBMaker.fileDB(file.toFile()).fileChannelEnable().make();
-                    FileChannel forcing = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                PrivateFiles.restrict(file);
-                DB.TreeMapSink<byte[], byte[]> sink = db.treeMap(RECORDS)
-                        .keySerializer(Serializer.BYTE_ARRAY)
-                        .valueSerializer(Serializer.BYTE_ARRAY)
-                        .createFromSink();
-                Forcing forced = new Forcing(forcing);
-                CheckpointCodec.write(cell, checkpoint, (key, value) -> {
-                    sink.put(key, value);
-                    forced.wrote(key.length + value.length);
-                    work.wrote(key.length + value.length);
-                });
-                sink.create();
-                work.wroteAll();
-            }
-            return file;
-        });
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = PrivateFiles.open(
+                file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            PagedVolume volume = new PagedVolume(file, channel, false);
+            inMapDb(() -> {
+                try (DB db = DBMaker.volumeDB(volume, false).make()) {
+                    DB.TreeMapSink<byte[], byte[]> sink = db.treeMap(RECORDS)
+                            .keySerializer(Serializer.BYTE_ARRAY)
+                            .valueSerializer(Serializer.BYTE_ARRAY)
+                            .createFromSink();
+                    CheckpointCodec.write(cell, checkpoint, (key, value) -> {
+                        sink.put(key, value);
+                        work.wrote(key.length + value.length);
+                    });
+                    sink.create();
+                    work.wroteAll();
+                }
+                volume.sync();
+                return file;
+            });
             Trailer trailer = Trailer.of(channel, checkpoint.slot(), channel.size(), work);
             ByteBuffer bytes = trailer.encode();
             long position = trailer.bodyBytes();
@@ -105,6 +100,11 @@ final class CheckpointFile {
     /** The content of {@code file}, which must be verified already. */
     static RestoredCheckpoint load(Path file, String cell, int maxContentBytes) throws IOException {
         return reading(file, records -> CheckpointCodec.read(cell, maxContentBytes, records));
+    }
+
+    /** The same for a file that a replica has read back before it kept it, see {@link CheckpointCodec#readProved}. */
+    static RestoredCheckpoint loadProved(Path file, String cell, int maxContentBytes) throws IOException {
+        return reading(file, records -> CheckpointCodec.readProved(cell, maxContentBytes, records));
     }
 
     /**
@@ -167,19 +167,17 @@ final class CheckpointFile {
     }
 
     private static <T> T readingIt(Path file, Function<Iterator<Map.Entry<byte[], byte[]>>, T> reader) {
-        // Do not map the file into memory. MapDB cannot unmap a file that it opened for reading, and a deleted file
-        // uses disk space until a garbage collection frees the mapping.
-        // With a large heap, that happens only after many more checkpoints.
-        try (DB db = DBMaker.fileDB(file.toFile())
-                .fileChannelEnable()
-                .readOnly()
-                .fileLockDisable()
-                .make()) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+                DB db = DBMaker.volumeDB(new PagedVolume(file, channel, true), true)
+                        .readOnly()
+                        .make()) {
             BTreeMap<byte[], byte[]> records = db.treeMap(RECORDS)
                     .keySerializer(Serializer.BYTE_ARRAY)
                     .valueSerializer(Serializer.BYTE_ARRAY)
                     .open();
             return reader.apply(records.entryIterator());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
     }
 
@@ -228,28 +226,6 @@ final class CheckpointFile {
             Map.Entry<byte[], byte[]> next = records.next();
             work.verified(next.getKey().length + next.getValue().length);
             return next;
-        }
-    }
-
-    /** Syncs a file after every {@link #FORCE_EVERY_BYTES}. */
-    private static final class Forcing {
-        private final FileChannel channel;
-        private long unforcedBytes;
-
-        Forcing(FileChannel channel) {
-            this.channel = channel;
-        }
-
-        void wrote(long bytes) {
-            unforcedBytes += bytes;
-            if (unforcedBytes >= FORCE_EVERY_BYTES) {
-                unforcedBytes = 0;
-                try {
-                    channel.force(false);
-                } catch (IOException failed) {
-                    throw new java.io.UncheckedIOException(failed);
-                }
-            }
         }
     }
 }

@@ -153,7 +153,7 @@ public final class CheckpointStore {
      */
     private RestoredCheckpoint load(Path file) throws IOException {
         try {
-            return CheckpointFile.load(file, cell, maxContentBytes);
+            return CheckpointFile.loadProved(file, cell, maxContentBytes);
         } catch (DamagedCheckpoint unknown) {
             throw new UnknownFormat(
                     "The checkpoint " + file + " cannot be taken by this program (" + unknown.getMessage() + ")");
@@ -304,7 +304,7 @@ public final class CheckpointStore {
                     ? directory.resolve("restored-" + backup.revision())
                     : incoming.fileOf(name);
             expect(name, CheckpointFile.prove(file));
-            RestoredCheckpoint restored = CheckpointFile.load(file, cell, maxContentBytes);
+            RestoredCheckpoint restored = CheckpointFile.loadProved(file, cell, maxContentBytes);
             if (restored.slot() != name.slot()) {
                 throw new DamagedCheckpoint("it holds slot " + restored.slot() + ", not " + name.slot());
             }
@@ -335,6 +335,14 @@ public final class CheckpointStore {
      */
     public void keepNewest(int count) throws IOException {
         keepNewest(count, 0);
+    }
+
+    /** Deletes the checkpoint of a slot, if there is one. */
+    void delete(long slot) throws IOException {
+        Path file = files().get(slot);
+        if (file != null) {
+            Files.delete(file);
+        }
     }
 
     /** Same as {@link #keepNewest(int)}, but also keeps all checkpoints up to {@code keptThroughSlot}. */
