@@ -196,10 +196,10 @@ journal:
 checkpoint:
   # A checkpoint is a file with the whole state of the cell. A replica writes one in the background after logBytes of commands,
   # or after logPercent of the size of the last checkpoint if that is more. It writes one sooner after `slots` slots, and of a
-  # small state after 50,000 commands. After a restart it reads the newest checkpoint and repeats only the commands after it. It
-  # keeps two checkpoints, and the journal since the older one. Small values make restarts faster and save disk space. With large
-  # values it writes less, and a replica that was down for long can still catch up from the journal of the others instead of
-  # copying a checkpoint.
+  # small state after 50,000 commands. It keeps two such checkpoints, and the journal since the older one. Between them it
+  # writes early ones, also when it is idle or stops. After a restart it repeats only the commands after the newest.
+  # Small values make restarts faster and save disk space. With large values it writes less, and a replica that was down for long
+  # can still catch up from the journal of the others instead of copying a checkpoint.
   # [1048576 to 1099511627776]
   logBytes: 67108864
   # [0 to 10000] With 0, a large state is written so often that this takes much of the CPU time, but the journal stays small.

@@ -8,7 +8,6 @@ import io.lockservice.check.Check;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.LogEntry;
 import io.lockservice.settings.Settings;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Decides when this replica takes a checkpoint. Each replica decides for itself and starts at a random point shortly
  * before the limit, so that the replicas of a cell do not all do it at once. Only one checkpoint is in progress at a
  * time.
+ *
+ * <p>The log is kept since the older of two <em>regular</em> checkpoints. An <em>early</em> one only shortens the next start. It stays beside
+ * those two until the next checkpoint, so it does not shorten the log from which an operator can get an earlier state back.
  */
 public final class CheckpointPolicy {
     /** Pause after a checkpoint that failed, and between checkpoints while the disk is nearly full. */
@@ -57,12 +59,46 @@ public final class CheckpointPolicy {
     /** So many events take as long as an ordinary command. */
     private static final int CHANGES_IN_A_COMMAND = 8;
 
-    /** Number of checkpoints to keep. */
-    private static final int KEPT = 2;
+    /** Number of regular checkpoints to keep. */
+    private static final int KEPT = KeptCheckpoints.TWO.count();
+
+    /** An early checkpoint is due after this part of the commands of a regular one: under load, and if the replica has time or stops. */
+    private static final int EARLY_SHARE = 2;
+
+    private static final int RESTING_SHARE = 8;
+
+    /** A replica has time if it has applied fewer commands than this within a second. */
+    private static final long RESTING_COMMANDS = 200;
+
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    /** A stop must take seconds, so it writes no state that takes more heap than this. */
+    private static final long MOST_BYTES_AT_STOP = 256 << 20;
 
     private final Settings settings;
     private final RandomGenerator random;
-    private final ArrayDeque<CheckpointName> kept = new ArrayDeque<>();
+
+    /** The checkpoints on the disk, ascending. */
+    private final List<CheckpointName> kept = new ArrayList<>();
+
+    /** The slot of the early one among them, or 0. */
+    private long earlySlot;
+
+    /** Whether it is unknown how much log has come since the last regular checkpoint. The next one is then regular. */
+    private boolean isCountLost;
+
+    private boolean isEarly;
+
+    private KeptCheckpoints staying = KeptCheckpoints.TWO;
+
+    /** The commands since the newest checkpoint started. {@link #commands} counts from the newest regular one. */
+    private long recentCommands;
+
+    private long secondNanos;
+    private long commandsInSecond;
+    private boolean isResting;
+    private boolean isStopping;
+
     private long takenSlot;
     private long underWaySlot;
     private long appliedSlot;
@@ -96,19 +132,22 @@ public final class CheckpointPolicy {
     public CheckpointPolicy(Settings settings, List<CheckpointName> found, RandomGenerator random) {
         this.settings = settings;
         this.random = random;
-        found.forEach(this::keep);
+        found.forEach(each -> keep(each, KEPT + 1));
+        if (kept.size() > KEPT) {
+
+            earlySlot = takenSlot;
+            isCountLost = true;
+        }
         this.appliedSlot = takenSlot;
         this.share = share();
     }
 
-    private void keep(CheckpointName name) {
-        List<CheckpointName> all = new ArrayList<>(kept);
-        all.removeIf(each -> each.slot() == name.slot());
-        all.add(name);
-        all.sort(Comparator.comparingLong(CheckpointName::slot));
-        kept.clear();
-        kept.addAll(all.subList(Math.max(0, all.size() - KEPT), all.size()));
-        takenSlot = kept.getLast().slot();
+    private void keep(CheckpointName name, int count) {
+        kept.removeIf(each -> each.slot() == name.slot());
+        kept.add(name);
+        kept.sort(Comparator.comparingLong(CheckpointName::slot));
+        kept.subList(0, Math.max(0, kept.size() - count)).clear();
+        takenSlot = kept.get(kept.size() - 1).slot();
     }
 
     private double share() {
@@ -119,12 +158,28 @@ public final class CheckpointPolicy {
     public void applied(LogEntry entry) {
         appliedSlot = entry.slot();
         bytes += entry.value().length();
-        commands += entry.value().commandCount();
+        count(entry.value().commandCount());
     }
 
     /** A command had this many events, or notified this many sessions. A restart replays that too, however short the command is. */
     public void changed(int changes) {
-        commands += changes / CHANGES_IN_A_COMMAND;
+        count(changes / CHANGES_IN_A_COMMAND);
+    }
+
+    private void count(long more) {
+        commands += more;
+        recentCommands += more;
+        commandsInSecond += more;
+    }
+
+    /** The replica is about to stop in an orderly way. */
+    public void stopping() {
+        isStopping = true;
+    }
+
+    /** Whether a checkpoint is being written that an orderly stop should wait for. */
+    public boolean delaysStop() {
+        return underWaySlot != 0 && isStopping && stateBytes <= MOST_BYTES_AT_STOP;
     }
 
     /** Sets how much of the heap the state takes now. */
@@ -158,20 +213,39 @@ public final class CheckpointPolicy {
         catchingUp = isCatchingUp;
     }
 
-    /** Whether to start a checkpoint now. */
+    /** Whether to start a checkpoint now. Called in each step. */
     public boolean isDue(long nowNanos) {
+        if (nowNanos - secondNanos >= SECOND_NANOS || nowNanos < secondNanos) {
+            isResting = commandsInSecond < RESTING_COMMANDS;
+            commandsInSecond = 0;
+            secondNanos = nowNanos;
+        }
         if (underWaySlot != 0 || appliedSlot <= takenSlot) {
             return false;
         }
-        if (wanted) {
-            return true;
-        }
-        boolean enough = bytes >= mostBytes() * share
-                || appliedSlot - takenSlot >= settings.get(CHECKPOINT_SLOTS) * share
+        return wanted
+                || ((isRegularDue(nowNanos) || isEarlyDue()) && (!refused || nowNanos - refusedNanos >= RETRY_NANOS));
+    }
+
+    private boolean isRegularDue(long nowNanos) {
+        return bytes >= mostBytes() * share
+                || appliedSlot - regularSlot() >= settings.get(CHECKPOINT_SLOTS) * share
                 || (commands >= mostCommands() * share && !catchingUp)
-                || hasShrunk();
-        boolean helps = cramped && nowNanos - RETRY_NANOS >= startedNanos;
-        return (enough || helps) && (!refused || nowNanos - refusedNanos >= RETRY_NANOS);
+                || hasShrunk()
+                || (cramped && nowNanos - RETRY_NANOS >= startedNanos);
+    }
+
+    private boolean isEarlyDue() {
+        if (catchingUp || cramped || (isStopping && stateBytes > MOST_BYTES_AT_STOP)) {
+            return false;
+        }
+        boolean hasTime = isStopping || (isResting && commandsInSecond < RESTING_COMMANDS);
+        return recentCommands >= mostCommands() * share / (hasTime ? RESTING_SHARE : EARLY_SHARE);
+    }
+
+    private long regularSlot() {
+        int newest = kept.size() - (takenSlot == earlySlot ? 2 : 1);
+        return newest < 0 ? 0 : kept.get(newest).slot();
     }
 
     /** With a fixed limit, the cost of checkpoints for each write would grow with the state. */
@@ -192,16 +266,24 @@ public final class CheckpointPolicy {
         return newest == null ? 0 : newest.lengthBytes();
     }
 
-    /** A checkpoint of everything applied so far has started. */
-    public void started(long nowNanos) {
+    /**
+     * A checkpoint of everything applied so far has started.
+     *
+     * @return which checkpoints stay once it is complete
+     */
+    public KeptCheckpoints started(long nowNanos) {
         Check.that(underWaySlot == 0, "one checkpoint at a time");
+        isEarly = !wanted && !isCountLost && !isRegularDue(nowNanos);
+        staying = new KeptCheckpoints(earlySlot, isEarly ? KEPT + 1 : KEPT);
+        recentCommands = 0;
         underWaySlot = appliedSlot;
         startedNanos = nowNanos;
         awaited = wanted;
         bytesAtStart = bytes;
         commandsAtStart = commands;
-        largestStateBytes = stateBytes;
+        largestStateBytes = isEarly ? largestStateBytes : stateBytes;
         wanted = false;
+        return staying;
     }
 
     /**
@@ -216,24 +298,32 @@ public final class CheckpointPolicy {
         long bySlots = (appliedSlot - underWaySlot) * HURRY_SHARE / settings.get(CHECKPOINT_SLOTS);
         long byRequest = wanted || awaited ? 1 + (nowNanos - waitingSinceNanos) / HURRY_EVERY_NANOS : 0;
         long steps = Math.max(Math.max(byBytes, byCommands), Math.max(bySlots, byRequest));
-        return (int) Math.min(HURRY_STEPS, cramped ? HURRY_STEPS : steps) * 100 / HURRY_STEPS;
+        return (int) Math.min(HURRY_STEPS, cramped || isStopping ? HURRY_STEPS : steps) * 100 / HURRY_STEPS;
     }
 
     /** The current checkpoint is complete. */
     public void taken(CheckpointName name) {
         Check.that(name.slot() == underWaySlot, "the checkpoint that was asked for", name.slot(), underWaySlot);
-        keep(name);
+        kept.removeIf(each -> each.slot() == staying.replacedSlot());
+        keep(name, staying.count());
         underWaySlot = 0;
         awaited = false;
-        bytes -= bytesAtStart;
-        commands -= commandsAtStart;
-        share = share();
+        earlySlot = isEarly ? name.slot() : 0;
+        if (!isEarly) {
+            bytes -= bytesAtStart;
+            commands -= commandsAtStart;
+            isCountLost = false;
+            share = share();
+        }
         refused = false;
     }
 
     /** A peer's checkpoint was installed. */
     public void installed(CheckpointName name) {
-        keep(name);
+        keep(name, KEPT);
+        earlySlot = 0;
+        isCountLost = false;
+        recentCommands = 0;
         appliedSlot = Math.max(appliedSlot, name.slot());
         bytes = 0;
         bytesAtStart = 0;
@@ -264,14 +354,14 @@ public final class CheckpointPolicy {
 
     /** The newest checkpoint, or null if there is none. */
     public @Nullable CheckpointName newest() {
-        return kept.peekLast();
+        return kept.isEmpty() ? null : kept.get(kept.size() - 1);
     }
 
     /**
-     * The log up to this slot is no longer needed; 0 for none. The log after the second newest checkpoint is kept,
+     * The log up to this slot is no longer needed; 0 for none. The log after the older regular checkpoint is kept,
      * because a restart uses that one if the newest is damaged.
      */
     public long droppableSlot() {
-        return kept.size() < KEPT ? 0 : kept.getFirst().slot();
+        return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT ? 0 : kept.get(0).slot();
     }
 }

@@ -12,6 +12,7 @@ import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointPolicy;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
@@ -49,6 +50,7 @@ final class CheckpointDuties implements TransferHost {
     private long snapshotSlot;
     private long gatheredNodes;
     private Configuration snapshotConfiguration;
+    private KeptCheckpoints staying = KeptCheckpoints.TWO;
     private boolean isWriting;
     private int hurryPercent;
     private long droppedSlot;
@@ -125,7 +127,7 @@ final class CheckpointDuties implements TransferHost {
         policy.stateTakes(state.heapBytes());
         policy.catchingUp(!paxos.isCaughtUp());
         if (policy.isDue(nowNanos)) {
-            policy.started(nowNanos);
+            staying = policy.started(nowNanos);
             snapshotSlot = paxos.chosenSlot();
             snapshotConfiguration = paxos.membership().configuration();
             snapshot = state.beginSnapshot();
@@ -160,7 +162,7 @@ final class CheckpointDuties implements TransferHost {
     private void write(Checkpoint checkpoint) {
         isWriting = true;
         hurryPercent = 0;
-        outbox.add(new Effect.TakeCheckpoint(checkpoint));
+        outbox.add(new Effect.TakeCheckpoint(checkpoint, staying));
         hurryWhereLate();
     }
 
@@ -174,6 +176,11 @@ final class CheckpointDuties implements TransferHost {
     /** Whether a checkpoint is being gathered or fetched, which continues with each step. */
     boolean isBusy() {
         return snapshot != null || transfer.isBusy();
+    }
+
+    /** See {@link CheckpointPolicy#delaysStop}. */
+    boolean delaysStop() {
+        return policy.delaysStop();
     }
 
     /** Does what is due at {@code nanos}. */
@@ -209,6 +216,8 @@ final class CheckpointDuties implements TransferHost {
             policy.refused(refused.slot(), nanos);
         } else if (input instanceof Input.CheckpointWanted) {
             policy.want(nanos);
+        } else if (input instanceof Input.Stopping) {
+            policy.stopping();
         } else if (input instanceof Input.ChunkRead read) {
             sender.chunkRead(read.peer(), read.chunk());
         } else if (input instanceof Input.ChunkStored stored) {

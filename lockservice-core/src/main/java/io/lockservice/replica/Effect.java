@@ -5,6 +5,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.event.Event;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointPolicy;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
@@ -42,7 +43,7 @@ public sealed interface Effect {
      * Write a checkpoint to a file, off the event loop, and verify it. Answered by {@link Input.CheckpointTaken} or
      * {@link Input.CheckpointRefused}. Only one is in progress at a time.
      */
-    record TakeCheckpoint(Checkpoint checkpoint) implements OfCheckpoints {}
+    record TakeCheckpoint(Checkpoint checkpoint, KeptCheckpoints kept) implements OfCheckpoints {}
 
     /** Work on the current checkpoint for at least {@code percent} of the time. See {@link CheckpointPolicy#hurryPercent}. */
     record HurryCheckpoint(int percent) implements OfCheckpoints {}

@@ -16,7 +16,13 @@ import java.util.List;
 public sealed interface Input {
     /** An input that only concerns checkpoints. */
     sealed interface OfCheckpoints extends Input
-            permits CheckpointTaken, CheckpointRefused, CheckpointWanted, ChunkRead, ChunkStored, TransferFailed {}
+            permits Stopping,
+                    CheckpointTaken,
+                    CheckpointRefused,
+                    CheckpointWanted,
+                    ChunkRead,
+                    ChunkStored,
+                    TransferFailed {}
 
     /**
      * The wall clock and the monotonic clock moved apart, for example because the machine was suspended. More time may
@@ -93,6 +99,9 @@ public sealed interface Input {
 
     /** The process is about to stop, so a leader hands over. */
     record Resign() implements Input {}
+
+    /** The process is about to stop, so a checkpoint may be worth its time. See {@link Replica#delaysStop}. */
+    record Stopping() implements OfCheckpoints {}
 
     /** {@link Effect.TakeCheckpoint} succeeded: the file is durable and was verified. */
     record CheckpointTaken(CheckpointName name) implements OfCheckpoints {}

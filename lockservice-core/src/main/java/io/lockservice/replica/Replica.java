@@ -525,6 +525,11 @@ public final class Replica {
         return checkpoints.gatheredNodes();
     }
 
+    /** Whether the replica writes a checkpoint for which an orderly stop should wait a few seconds. */
+    public boolean delaysStop() {
+        return checkpoints.delaysStop();
+    }
+
     /** The replicated state. Callers must not change it. */
     public StateMachine state() {
         return state;

@@ -62,16 +62,71 @@ class CheckpointPolicyTest {
     @Test
     void aCheckpointIsDueAfterManyShortCommandsUnlessTheStateIsLarge() {
         CheckpointPolicy any = new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(), new SplittableRandom(1));
-        any.applied(commands(1, 37_500));
+        any.applied(commands(1, 18_700));
         assertFalse(any.isDue(0));
-        any.applied(commands(2, 12_500));
+        any.applied(commands(2, 31_300));
         assertTrue(any.isDue(0));
         any.started(0);
         any.taken(new CheckpointName(2, 256 * 400_000, 0));
-        any.applied(commands(3, 300_000));
+
+        any.applied(commands(3, 149_000));
         assertFalse(any.isDue(0));
-        any.applied(commands(4, 100_000));
+        any.applied(commands(4, 51_000));
         assertTrue(any.isDue(0));
+    }
+
+    @Test
+    void aReplicaThatHasTimeOrStopsTakesACheckpointSooner() {
+        policy.applied(commands(1, 6_250));
+        assertFalse(policy.isDue(SECOND), "it was busy in the last second");
+        assertTrue(policy.isDue(2 * SECOND));
+        policy.started(2 * SECOND);
+        assertFalse(policy.delaysStop());
+        policy.taken(name(1));
+
+        policy.applied(commands(2, 4_000));
+        policy.stopping();
+        assertFalse(policy.isDue(2 * SECOND), "a start repeats so few commands quickly");
+        policy.applied(commands(3, 2_250));
+        policy.stateTakes(300 << 20);
+        assertFalse(policy.isDue(2 * SECOND), "that would take too long");
+        policy.stateTakes(256 << 20);
+        assertTrue(policy.isDue(2 * SECOND));
+        policy.started(2 * SECOND);
+        assertTrue(policy.delaysStop());
+        assertEquals(100, policy.hurryPercent(2 * SECOND));
+    }
+
+    @Test
+    void earlyCheckpointsReplaceEachOtherAndKeepTheLog() {
+        CheckpointPolicy any =
+                new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(name(1), name(2)), new SplittableRandom(1));
+        any.stopping();
+        for (int slot = 3; slot <= 7; slot++) {
+            any.applied(commands(slot, 6_250));
+            assertTrue(any.isDue(0));
+            assertEquals(new KeptCheckpoints(slot == 3 ? 0 : slot - 1, 3), any.started(0));
+            any.taken(name(slot));
+            assertEquals(1, any.droppableSlot());
+        }
+
+        any.applied(commands(8, 18_750));
+
+        assertEquals(new KeptCheckpoints(7, 2), any.started(0));
+        any.taken(name(8));
+        assertEquals(2, any.droppableSlot());
+    }
+
+    @Test
+    void restartsDoNotLetTheLogGrowBehindEarlyCheckpoints() {
+        CheckpointPolicy any = new CheckpointPolicy(
+                settings(1 << 30, 1_000_000), List.of(name(1), name(2), name(3)), new SplittableRandom(1));
+        any.applied(commands(4, 25_000));
+        assertTrue(any.isDue(0));
+
+        assertEquals(new KeptCheckpoints(3, 2), any.started(0));
+        any.taken(name(4));
+        assertEquals(2, any.droppableSlot());
     }
 
     @Test

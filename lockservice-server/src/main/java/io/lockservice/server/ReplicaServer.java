@@ -30,7 +30,6 @@ import io.lockservice.server.zookeeper.ZooKeeperPort;
 import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -60,6 +59,9 @@ public final class ReplicaServer {
 
     /** How long to wait after handing over leadership, so that the new leader can answer open calls. */
     private static final long DRAIN_MS = 400;
+
+    /** How often a stop waits that long again for its checkpoint. The replica serves meanwhile. */
+    private static final int WAITS_FOR_CHECKPOINT = 5;
 
     private static final long LOOK_FOR_VOTE_MS = 500;
 
@@ -399,7 +401,7 @@ public final class ReplicaServer {
     }
 
     /**
-     * Hands over leadership, gives open calls time to finish, and closes everything. Further calls return the same
+     * Hands over leadership, gives open calls and a last checkpoint time to finish, and closes everything. Further calls return the same
      * future.
      */
     public Future<Void> stop() {
@@ -442,16 +444,24 @@ public final class ReplicaServer {
     }
 
     private Future<Void> handOverAndClose() {
-        Vertx vertx = bus.vertx();
         Promise<Void> drained = Promise.promise();
         execute(() -> {
             parts.driver().resign();
-            vertx.setTimer(DRAIN_MS, late -> {
-                parts.driver().stop();
-                drained.complete();
-            });
+            parts.driver().prepareStop();
+            stopDriverLater(WAITS_FOR_CHECKPOINT, drained);
         });
         return drained.future().compose(nothingOpen -> close());
+    }
+
+    private void stopDriverLater(int moreWaits, Promise<Void> drained) {
+        bus.vertx().setTimer(DRAIN_MS, late -> {
+            if (moreWaits > 0 && parts.driver().delaysStop()) {
+                stopDriverLater(moreWaits - 1, drained);
+            } else {
+                parts.driver().stop();
+                drained.complete();
+            }
+        });
     }
 
     private Future<Void> close() {

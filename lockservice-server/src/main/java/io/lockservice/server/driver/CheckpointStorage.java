@@ -1,6 +1,7 @@
 package io.lockservice.server.driver;
 
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
@@ -56,7 +57,7 @@ public interface CheckpointStorage {
      * @param taken called once the checkpoint is complete
      * @param refused called with the slot and the reason if it could not be written
      */
-    void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused);
+    void take(Checkpoint checkpoint, KeptCheckpoints kept, Consumer<Stored> taken, BiConsumer<Long, String> refused);
 
     /**
      * Works on the current checkpoint for at least {@code percent} of the time. By default it is written with long pauses, to

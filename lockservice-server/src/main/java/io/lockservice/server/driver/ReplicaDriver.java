@@ -18,6 +18,7 @@ import io.lockservice.cell.table.Totals;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
@@ -237,6 +238,16 @@ public final class ReplicaDriver implements ReplicaCalls {
         add(new Input.Resign());
     }
 
+    /** Begins a checkpoint if that saves the next start much log. Call on the event loop. */
+    public void prepareStop() {
+        add(new Input.Stopping());
+    }
+
+    /** See {@link Replica#delaysStop}. Call on the event loop. */
+    public boolean delaysStop() {
+        return !stopped && replica.delaysStop();
+    }
+
     /** Ends a session as if its lease had run out, if this replica leads. Call on the event loop. */
     public void leaseOver(String session) {
         add(new Input.LeaseOver(session));
@@ -350,14 +361,15 @@ public final class ReplicaDriver implements ReplicaCalls {
      * Takes a checkpoint. If the state differs from that of the majority, neither this replica nor a peer may start
      * from it. Then the log is kept instead, and only a waiting backup gets a checkpoint.
      */
-    private void take(Checkpoint checkpoint) {
+    private void take(Checkpoint checkpoint, KeptCheckpoints kept) {
         if (!differences.keepsLog()) {
-            checkpoints.take(checkpoint, this::taken, this::refused);
+            checkpoints.take(checkpoint, kept, this::taken, this::refused);
         } else if (checkpointWaits.isEmpty()) {
             add(new Input.CheckpointRefused(checkpoint.slot(), DIFFERING));
         } else {
             checkpoints.take(
                     checkpoint,
+                    KeptCheckpoints.TWO,
                     stored -> {
                         add(new Input.CheckpointRefused(stored.slot(), DIFFERING));
                         checkpointWaits.askAgain();
@@ -676,7 +688,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private void carryOut(Effect.OfCheckpoints effect) {
         if (effect instanceof Effect.TakeCheckpoint take) {
-            take(take.checkpoint());
+            take(take.checkpoint(), take.kept());
         } else if (effect instanceof Effect.HurryCheckpoint hurry) {
             checkpoints.hurry(hurry.percent());
         } else if (effect instanceof Effect.ReadChunk read) {

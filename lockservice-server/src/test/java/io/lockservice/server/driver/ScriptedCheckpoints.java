@@ -1,6 +1,7 @@
 package io.lockservice.server.driver;
 
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import java.util.function.BiConsumer;
@@ -26,7 +27,8 @@ final class ScriptedCheckpoints implements CheckpointStorage {
     }
 
     @Override
-    public void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused) {}
+    public void take(
+            Checkpoint checkpoint, KeptCheckpoints kept, Consumer<Stored> taken, BiConsumer<Long, String> refused) {}
 
     @Override
     public void hurry(int percent) {}

@@ -3,6 +3,7 @@ package io.lockservice.server.storage.checkpoint;
 import static io.lockservice.server.storage.files.StorageThreads.daemon;
 
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
@@ -24,15 +25,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes checkpoints on its own thread and keeps the two newest.
+ * Writes checkpoints on its own thread and deletes those that are no longer needed.
  *
  * <p>Threading: any thread. Requests never block, and their results are passed to the executor given to the
  * constructor. {@link #close} waits for the file that is being written, or gives it up if much is left to do.
  */
 public final class CheckpointWriter implements CheckpointStorage, AutoCloseable {
-    /** The older one is needed if the newest turns out to be damaged. */
-    private static final int KEPT = 2;
-
     /** A checkpoint with more work left is given up at a stop, which must take seconds at any size. The log has its content. */
     static final long FINISHED_AT_STOP_BYTES = 32 << 20;
 
@@ -140,7 +138,8 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
     }
 
     @Override
-    public void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused) {
+    public void take(
+            Checkpoint checkpoint, KeptCheckpoints kept, Consumer<Stored> taken, BiConsumer<Long, String> refused) {
         WriteThrottle atEase = new WriteThrottle();
         pace = atEase;
         UnderWay one = new UnderWay(checkpoint.state().revision(), new CheckpointWork(atEase));
@@ -181,7 +180,7 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
                 callbacks.execute(() -> refused.accept(checkpoint.slot(), String.valueOf(failed.getMessage())));
                 return;
             }
-            deleteOlder();
+            deleteOlder(kept);
         });
     }
 
@@ -215,9 +214,12 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
     }
 
     /** Failing to delete an old checkpoint does not affect the new one. */
-    private void deleteOlder() {
+    private void deleteOlder(KeptCheckpoints kept) {
         try {
-            store.keepNewest(KEPT, keptThroughSlot);
+            if (kept.replacedSlot() > keptThroughSlot) {
+                store.delete(kept.replacedSlot());
+            }
+            store.keepNewest(kept.count(), keptThroughSlot);
         } catch (IOException | RuntimeException failed) {
             LOG.log(Level.WARNING, "{0}: an old checkpoint could not be deleted: {1}", name, failed);
         }
@@ -285,7 +287,7 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
             newest = before == null || before.slot() < stored.slot() ? stored : before;
             count(0, 0, 1, done.lastNanos());
             callbacks.execute(() -> told.installed(wanted, restored));
-            deleteOlder();
+            deleteOlder(KeptCheckpoints.TWO);
         });
     }
 

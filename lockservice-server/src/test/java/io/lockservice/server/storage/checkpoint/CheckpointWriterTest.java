@@ -12,6 +12,7 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -52,6 +54,27 @@ class CheckpointWriterTest {
         assertEquals(List.of("taken 4", "taken 9"), told);
         CheckpointStorage.Stored newest = writer().newest();
         assertEquals(9, newest == null ? 0 : newest.slot());
+    }
+
+    @Test
+    void anEarlyCheckpointStaysBesideTheOthersUntilTheNext() throws IOException {
+        List<KeptCheckpoints> kept = List.of(
+                KeptCheckpoints.TWO,
+                KeptCheckpoints.TWO,
+                new KeptCheckpoints(0, 3),
+                new KeptCheckpoints(3, 3),
+                new KeptCheckpoints(4, 2));
+        List<Set<Long>> slots = new ArrayList<>();
+        for (int i = 0; i < kept.size(); i++) {
+            try (CheckpointWriter writer = writer()) {
+                writer.take(
+                        new Checkpoint(i + 1, ALONE, state.snapshot()), kept.get(i), stored -> {}, (slot, why) -> {});
+            }
+            slots.add(CheckpointStore.ownIn(directory).keySet());
+        }
+
+        assertEquals(
+                List.of(Set.of(1L), Set.of(1L, 2L), Set.of(1L, 2L, 3L), Set.of(1L, 2L, 4L), Set.of(2L, 5L)), slots);
     }
 
     /** Otherwise a backup would claim a revision that its file does not contain. */
@@ -113,6 +136,7 @@ class CheckpointWriterTest {
         try (CheckpointWriter writer = writer()) {
             writer.take(
                     new Checkpoint(4, ALONE, large.snapshot()),
+                    KeptCheckpoints.TWO,
                     stored -> told.add("taken"),
                     (slot, why) -> told.add(why));
             assertEquals(
@@ -132,7 +156,11 @@ class CheckpointWriterTest {
         CheckpointStore store = CheckpointStore.open(directory, "test", 1_000);
         try (CheckpointWriter writer = new CheckpointWriter(store, "test", store.recover(), Runnable::run, 1_000_000)) {
             CompletableFuture<CheckpointStorage.Stored> taken = new CompletableFuture<>();
-            writer.take(new Checkpoint(4, ALONE, state.snapshot()), taken::complete, (slot, why) -> taken.cancel(true));
+            writer.take(
+                    new Checkpoint(4, ALONE, state.snapshot()),
+                    KeptCheckpoints.TWO,
+                    taken::complete,
+                    (slot, why) -> taken.cancel(true));
             CheckpointStorage.Stored stored = taken.get(30, TimeUnit.SECONDS);
             CompletableFuture<Chunk> read = new CompletableFuture<>();
             writer.read(stored.name(), 0, 10, read::complete);
@@ -197,6 +225,7 @@ class CheckpointWriterTest {
     private void take(CheckpointWriter writer, long slot) {
         writer.take(
                 new Checkpoint(slot, ALONE, state.snapshot()),
+                KeptCheckpoints.TWO,
                 stored -> told.add("taken " + stored.slot()),
                 (refusedSlot, reason) -> told.add("refused " + refusedSlot));
     }
