@@ -227,14 +227,8 @@ public final class PermitRequest extends PendingLock {
         if (atHead != null) {
             atHead.cancel();
         }
-        return Future.join(
-                        List.copyOf(locks).stream().map(PermitRequest::giveBack).toList())
+        return Future.join(List.copyOf(locks).stream().map(LockRequest::abandon).toList())
                 .mapEmpty();
-    }
-
-    private static Future<Void> giveBack(LockRequest request) {
-        Future<Void> cancelled = request.cancel();
-        return request.held().compose(HeldLock::releaseAtLast, failure -> cancelled);
     }
 
     /** What the request waits for while it holds the queue's lock. */

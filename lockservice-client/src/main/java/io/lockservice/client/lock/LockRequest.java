@@ -108,6 +108,16 @@ public final class LockRequest extends PendingLock {
         });
     }
 
+    /**
+     * Cancels the request, or releases what it was granted. Completes when the cell has nothing of it. For recipes.
+     *
+     * @hidden
+     */
+    public Future<Void> abandon() {
+        Future<Void> cancelled = cancel();
+        return held().compose(HeldLock::releaseAtLast, failure -> cancelled);
+    }
+
     void begin() {
         begin(this::start);
     }

@@ -82,15 +82,9 @@ final class MultiLockRequest {
             isOver = true;
             loop.within(
                             RELEASE_MS,
-                            Future.join(requests.stream()
-                                    .map(MultiLockRequest::giveBack)
-                                    .toList()))
+                            Future.join(
+                                    requests.stream().map(LockRequest::abandon).toList()))
                     .onComplete(ignored -> promise.fail(why));
         }
-    }
-
-    private static Future<Void> giveBack(LockRequest request) {
-        Future<Void> cancelled = request.cancel();
-        return request.held().compose(HeldLock::releaseAtLast, failure -> cancelled);
     }
 }
