@@ -32,9 +32,14 @@ public final class Renewal {
 
     private void next() {
         if (!stopped) {
-            vertx.setTimer(
-                    INTERVAL_MS,
-                    ignored -> vertx.executeBlocking(this::refresh, false).onComplete(done -> next()));
+            vertx.setTimer(INTERVAL_MS, ignored -> read());
+        }
+    }
+
+    private void read() {
+        // The timer may fire while Vert.x closes, and the workers then refuse tasks.
+        if (!stopped) {
+            vertx.executeBlocking(this::refresh, false).onComplete(done -> next());
         }
     }
 
