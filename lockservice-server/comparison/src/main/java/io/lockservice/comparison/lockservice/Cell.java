@@ -144,7 +144,12 @@ public final class Cell implements Deployment {
 
     @Override
     public Client connect(int number) {
-        return new CellClient(client(number), number);
+        return CellClient.withSession(client(number), number);
+    }
+
+    @Override
+    public Client connectCandidate(int number) {
+        return CellClient.candidate(client(number));
     }
 
     @Override

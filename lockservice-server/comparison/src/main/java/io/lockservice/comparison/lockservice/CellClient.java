@@ -16,6 +16,7 @@ import io.lockservice.client.watch.Watch;
 import io.lockservice.client.watch.WatchOptions;
 import io.lockservice.comparison.system.Client;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,13 +29,27 @@ final class CellClient implements Client {
     private static final String DIRECTORY = "/ls/local/comparison/";
 
     private final LockServiceClient client;
-    private final Session session;
+    private final @Nullable Session session;
     private final Map<String, HeldLock> held = new ConcurrentHashMap<>();
     private @Nullable NameRegistry registry;
 
-    CellClient(LockServiceClient client, int number) {
+    private CellClient(LockServiceClient client, @Nullable Session session) {
         this.client = client;
-        this.session = client.openSession(options("client " + number)).await();
+        this.session = session;
+    }
+
+    static CellClient withSession(LockServiceClient client, int number) {
+        return new CellClient(
+                client, client.openSession(options("client " + number)).await());
+    }
+
+    /** A client whose only session is that of its latch. */
+    static CellClient candidate(LockServiceClient client) {
+        return new CellClient(client, null);
+    }
+
+    private Session session() {
+        return Objects.requireNonNull(session, "a candidate can only campaign");
     }
 
     private static SessionOptions options(String name) {
@@ -45,7 +60,7 @@ final class CellClient implements Client {
     public void lock(String name) {
         held.put(
                 name,
-                DistributedLock.of(session)
+                DistributedLock.of(session())
                         .acquire(DIRECTORY + name, LockOptions.exclusive())
                         .await());
     }
@@ -60,7 +75,7 @@ final class CellClient implements Client {
 
     @Override
     public CompletionStage<?> create(String file, byte[] content) {
-        return Nodes.of(session)
+        return Nodes.of(session())
                 .createFile(DIRECTORY + file, content, false)
                 .future()
                 .toCompletionStage();
@@ -68,19 +83,22 @@ final class CellClient implements Client {
 
     @Override
     public CompletionStage<?> write(String file, byte[] content) {
-        return Nodes.of(session).setContents(DIRECTORY + file, content).future().toCompletionStage();
+        return Nodes.of(session())
+                .setContents(DIRECTORY + file, content)
+                .future()
+                .toCompletionStage();
     }
 
     @Override
     public CompletionStage<?> read(String file) {
-        return Nodes.of(session).getContentsAndStat(DIRECTORY + file).future().toCompletionStage();
+        return Nodes.of(session()).getContentsAndStat(DIRECTORY + file).future().toCompletionStage();
     }
 
     @Override
     public void watch(String file, Runnable told) {
         // A replica that lags would report earlier writes too.
         long written =
-                Nodes.of(session).getStat(DIRECTORY + file).future().await().modifiedRevision();
+                Nodes.of(session()).getStat(DIRECTORY + file).future().await().modifiedRevision();
         Watch.of(
                         client,
                         DIRECTORY + file,
@@ -124,7 +142,7 @@ final class CellClient implements Client {
 
     private synchronized NameRegistry registry() {
         if (registry == null) {
-            registry = NameRegistry.of(client, session.clientName());
+            registry = NameRegistry.of(client, session().clientName());
         }
         return registry;
     }

@@ -21,10 +21,10 @@ record HandOver(String name, List<Integer> sizes) implements Workload {
     public void measure(Site site, int elections) throws Exception {
         Histogram times = new Histogram(3);
         Usage before = Usage.now(site.cluster());
-        Client leader = site.deployment().connect(FIRST_NUMBER);
+        Client leader = site.deployment().connectCandidate(FIRST_NUMBER);
         leader.campaign("leader");
         for (int i = 1; i <= elections; i++) {
-            Client next = site.deployment().connect(FIRST_NUMBER + i);
+            Client next = site.deployment().connectCandidate(FIRST_NUMBER + i);
             CompletableFuture<Long> elected = new CompletableFuture<>();
             Thread candidate = new Thread(() -> campaign(next, elected), "candidate");
             candidate.setDaemon(true);
