@@ -8,6 +8,7 @@ import io.vertx.core.Promise;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a candidate's methods in order, one at a time, on a thread that they may block. */
@@ -17,12 +18,15 @@ final class Callbacks {
     private static final long MAX_EXIT_CHECK_MS = 1_000;
 
     private final Candidate candidate;
+    private final Predicate<Leadership> withoutThread;
     private final ExecutorService thread;
     private final Loop loop;
     private volatile @Nullable Thread caller;
 
-    Callbacks(Candidate candidate, ExecutorService thread, Loop loop) {
+    /** {@code withoutThread} is offered each leadership first, on the loop. If it returns true, the candidate is not called. */
+    Callbacks(Candidate candidate, Predicate<Leadership> withoutThread, ExecutorService thread, Loop loop) {
         this.candidate = candidate;
+        this.withoutThread = withoutThread;
         this.thread = thread;
         this.loop = loop;
     }
@@ -42,6 +46,7 @@ final class Callbacks {
         private final Runnable onFailure;
         private java.util.concurrent.@Nullable Future<?> elected;
         private volatile boolean ending;
+        private boolean usesThread;
         private boolean told;
 
         private Term(Leadership leadership, Runnable onFailure) {
@@ -51,10 +56,19 @@ final class Callbacks {
 
         /** Starts the call of {@link Candidate#elected}. */
         void begin() {
+            if (withoutThread.test(leadership)) {
+                return;
+            }
+            usesThread = true;
             // There may be too little memory to start the thread.
             if (!UserCode.run("the thread of a leader", () -> elected = thread.submit(this::elect))) {
                 loop.execute(onFailure);
             }
+        }
+
+        /** Whether the candidate may have been called, and so has to be stopped with {@link #end}. */
+        boolean usesThread() {
+            return usesThread;
         }
 
         /**

@@ -23,6 +23,7 @@ import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +117,7 @@ public final class LeaderElection implements AutoCloseable {
      */
     public static LeaderElection candidate(
             LockServiceClient client, String name, Candidate candidate, ElectionOptions options) {
-        return started(client, null, name, candidate, options);
+        return started(client, null, name, candidate, leadership -> false, options);
     }
 
     /**
@@ -124,20 +125,22 @@ public final class LeaderElection implements AutoCloseable {
      * closes the session, the candidacy ends.
      */
     public static LeaderElection candidate(Session session, String name, Candidate candidate, ElectionOptions options) {
-        return started(session.client(), session, name, candidate, options);
+        return started(session.client(), session, name, candidate, leadership -> false, options);
     }
 
-    private static LeaderElection started(
+    /** {@link Callbacks} explains {@code withoutThread}. */
+    static LeaderElection started(
             LockServiceClient client,
             @Nullable Session session,
             String name,
             Candidate candidate,
+            Predicate<Leadership> withoutThread,
             ElectionOptions options) {
         Checked.nodeName("an election", name);
         client.checkOpen();
         ExecutorService thread = client.loop().newThread("election " + name);
-        LeaderElection election =
-                new LeaderElection(client, session, name, options, new Callbacks(candidate, thread, client.loop()));
+        LeaderElection election = new LeaderElection(
+                client, session, name, options, new Callbacks(candidate, withoutThread, thread, client.loop()));
         election.begin();
         return election;
     }
@@ -195,9 +198,8 @@ public final class LeaderElection implements AutoCloseable {
         state = State.CLOSED;
         LeadershipRunner last = runner;
         Future<Void> stopped = stop();
-        Future<Void> withdrawn = request == null ? Future.succeededFuture() : request.cancel();
         // Closing a session removes its queue entry as well.
-        Future<Void> left = sessions.ownsSession() ? Future.succeededFuture() : withdrawn;
+        Future<Void> left = request == null || sessions.ownsSession() ? Future.succeededFuture() : request.cancel();
         Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
         Future.join(stopped, left, sessionClosed).<Void>mapEmpty().onComplete(result -> {
             callbacks.shutdown();
@@ -291,11 +293,22 @@ public final class LeaderElection implements AutoCloseable {
             return;
         }
         state = State.LEADING;
-        LeadershipRunner begun =
-                new LeadershipRunner(leadership, callbacks.term(leadership, () -> failed(leadership)), this::stopping);
+        LeadershipRunner begun = new LeadershipRunner(
+                leadership, callbacks.term(leadership, () -> failed(leadership)), this::stopping, () -> release(lock));
         runner = begun;
         begun.over().onComplete(ignored -> stopped(begun));
         begun.begin();
+    }
+
+    /** A closed election frees the lock with its own session, so that the hand-over is one command in the log. */
+    private Future<Void> release(HeldLock lock) {
+        if (state != State.CLOSED || lock.session().equals(given)) {
+            return lock.release();
+        }
+        Future<Void> sessionClosed = lock.session().shutdown();
+        // This sends nothing in a closed session. Without it, the client's observers would count the lock as lost.
+        lock.release();
+        return sessionClosed;
     }
 
     /** Ends the leadership, if there is one. */

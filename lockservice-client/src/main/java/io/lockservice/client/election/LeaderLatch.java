@@ -18,7 +18,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,15 +61,11 @@ public final class LeaderLatch implements AutoCloseable {
      *
      * @throws IllegalStateException if the latch was started before, or if it or its client is closed
      */
-    public void start() {
-        start(candidate -> LeaderElection.candidate(client, name, candidate, options));
-    }
-
-    synchronized void start(Function<Candidate, LeaderElection> campaign) {
+    public synchronized void start() {
         if (election != null || closed) {
             throw new IllegalStateException("a latch can be started only once");
         }
-        election = campaign.apply(new Told());
+        election = LeaderElection.started(client, null, name, new Told(), this::beginsWithoutListeners, options);
         client.addCloser(closer);
     }
 
@@ -250,21 +245,41 @@ public final class LeaderLatch implements AutoCloseable {
         return well;
     }
 
+    /**
+     * Without listeners nothing can block, so the loop itself wakes the waiters. With listeners their thread does: a program that has
+     * seen a leadership may rely on {@link LatchListener#notLeader}, which is called only after {@link LatchListener#isLeader}.
+     */
+    private boolean beginsWithoutListeners(Leadership begun) {
+        boolean hasNone = listeners.copy().isEmpty();
+        if (hasNone) {
+            publish(begun);
+        }
+        return hasNone;
+    }
+
+    /** Shows the leadership to the program. Returns false if the latch is closed. */
+    private boolean publish(Leadership begun) {
+        leadership = begun;
+        if (closed) {
+            begun.end();
+            return false;
+        }
+        loop.execute(() -> {
+            List<Promise<Leadership>> all = List.copyOf(waiting);
+            waiting.clear();
+            all.forEach(promise -> promise.tryComplete(begun));
+        });
+        return true;
+    }
+
     private final class Told implements Candidate {
         private List<LatchListener> informed = List.of();
 
         @Override
         public void elected(Leadership begun) {
-            leadership = begun;
-            if (closed) {
-                begun.end();
+            if (!publish(begun)) {
                 return;
             }
-            loop.execute(() -> {
-                List<Promise<Leadership>> all = List.copyOf(waiting);
-                waiting.clear();
-                all.forEach(promise -> promise.tryComplete(begun));
-            });
             informed = listeners.copy();
             if (!each(informed, listener -> listener.isLeader(begun))) {
                 failed(begun);

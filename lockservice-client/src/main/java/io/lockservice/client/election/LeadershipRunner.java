@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one {@link Leadership}: calls the candidate, ends in time, and releases the lock last. Confined to the loop. */
@@ -21,20 +22,22 @@ final class LeadershipRunner {
     private final Loop loop;
     private final Callbacks.Term term;
     private final Runnable ending;
+    private final Supplier<Future<Void>> release;
     private final Promise<Void> vacant = Promise.promise();
     private final Promise<Void> over = Promise.promise();
     private Loop.@Nullable Timer endTimer;
     private @Nullable Future<Void> candidateStopped;
     private long checkedNanos;
 
-    /** {@code ending} runs when the leadership ends, for whatever reason. */
-    LeadershipRunner(Leadership leadership, Callbacks.Term term, Runnable ending) {
+    /** {@code ending} runs when the leadership ends, for whatever reason. {@code release} frees the lock in the cell. */
+    LeadershipRunner(Leadership leadership, Callbacks.Term term, Runnable ending, Supplier<Future<Void>> release) {
         this.leadership = leadership;
         this.lock = leadership.lock();
         this.session = lock.session();
         this.loop = session.client().loop();
         this.term = term;
         this.ending = ending;
+        this.release = release;
         this.checkedNanos = loop.nanoTime();
     }
 
@@ -83,11 +86,19 @@ final class LeadershipRunner {
         if (endTimer != null) {
             endTimer.cancel();
         }
+        Future<Void> stopped = term.usesThread() ? stopCandidate() : Future.succeededFuture();
+        candidateStopped = stopped;
+        Future<Void> released = vacant().transform(ignored -> release.get());
+        Future.join(stopped, released).transform(ignored -> released).onComplete(over);
+        // A candidate that takes longer than the lease to stop, or never stops, does not keep others from leading.
+        loop.within(session.remainingMs(), stopped).onComplete(vacant);
+    }
+
+    private Future<Void> stopCandidate() {
         // The candidate may end the program's other threads first, and then close the client or choose an exit status.
         CompletableFuture<Void> returned = new CompletableFuture<>();
         session.client().closing().keepJvmUntil(returned);
         Future<Void> stopped = term.end().andThen(ignored -> returned.complete(null));
-        candidateStopped = stopped;
         loop.within(session.leaseMs(), stopped).onSuccess(waited -> {
             if (!stopped.isComplete()) {
                 LOG.log(
@@ -96,10 +107,7 @@ final class LeadershipRunner {
                                 + " has not stopped within a lease; this program cannot lead again until it has");
             }
         });
-        Future<Void> released = vacant().transform(ignored -> lock.release());
-        Future.join(stopped, released).transform(ignored -> released).onComplete(over);
-        // A candidate that takes longer than the lease to stop, or never stops, does not keep others from leading.
-        loop.within(session.remainingMs(), stopped).onComplete(vacant);
+        return stopped;
     }
 
     private void armEndTimer() {

@@ -42,8 +42,8 @@ class CallbacksTest {
 
     @Test
     void workThatBlocksIsInterruptedAndThenRevoked() throws Exception {
-        Callbacks callbacks =
-                new Callbacks(new Worker(), thread, session.client().loop());
+        Callbacks callbacks = new Callbacks(
+                new Worker(), offered -> false, thread, session.client().loop());
         Callbacks.Term term = callbacks.term(leadership, () -> told.add("failure"));
         term.begin();
         assertTrue(working.await(20, TimeUnit.SECONDS));
@@ -55,8 +55,8 @@ class CallbacksTest {
     void aLeadershipThatIsOverBeforeTheThreadIsFreeIsNotAnnounced() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         thread.execute(() -> awaitQuietly(busy));
-        Callbacks callbacks =
-                new Callbacks(new Worker(), thread, session.client().loop());
+        Callbacks callbacks = new Callbacks(
+                new Worker(), offered -> false, thread, session.client().loop());
         Callbacks.Term term = callbacks.term(leadership, () -> told.add("failure"));
         term.begin();
         leadership.end();
@@ -68,8 +68,8 @@ class CallbacksTest {
 
     @Test
     void aFailureIsReportedOnceAndRevokedStillCalled() throws Exception {
-        Callbacks callbacks =
-                new Callbacks(new Failing(), thread, session.client().loop());
+        Callbacks callbacks = new Callbacks(
+                new Failing(), offered -> false, thread, session.client().loop());
         CountDownLatch failed = new CountDownLatch(1);
         Callbacks.Term term = callbacks.term(leadership, failed::countDown);
         term.begin();

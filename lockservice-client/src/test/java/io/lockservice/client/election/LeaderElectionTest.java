@@ -303,7 +303,7 @@ class LeaderElectionTest {
     }
 
     private static LeaderElection candidacy(Program program, @Nullable Session session, DirectExecutor thread) {
-        Callbacks callbacks = new Callbacks(program, thread, program.client.loop());
+        Callbacks callbacks = new Callbacks(program, offered -> false, thread, program.client.loop());
         ElectionOptions options = ElectionOptions.named(program.name).withNote("http://" + program.name + ":80");
         LeaderElection election = new LeaderElection(program.client, session, NAME, options, callbacks);
         election.begin();

@@ -44,12 +44,8 @@ class LeaderLatchTest {
                 told.add(who + " does not");
             }
         });
-        latch.start(candidate -> {
-            Callbacks callbacks = new Callbacks(candidate, new DirectExecutor(), client.loop());
-            LeaderElection election = new LeaderElection(client, null, NAME, options, callbacks);
-            election.begin();
-            return election;
-        });
+        machine.threads(DirectExecutor::new);
+        latch.start();
         return latch;
     }
 

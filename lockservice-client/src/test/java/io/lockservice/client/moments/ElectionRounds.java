@@ -96,7 +96,7 @@ final class ElectionRounds implements Rounds {
 
     private Candidacy latch(Program program, Terms terms, ElectionOptions options) {
         LeaderLatch latch = LeaderLatch.of(program.client, name, options);
-        latch.addListener(new LatchListener() {
+        LatchListener listener = new LatchListener() {
             @Override
             public void isLeader(Leadership leadership) {
                 terms.begin(leadership);
@@ -106,7 +106,12 @@ final class ElectionRounds implements Rounds {
             public void notLeader() {
                 terms.end();
             }
-        });
+        };
+        if (program.dice.percent(50)) {
+            latch.addListener(listener);
+        } else {
+            terms.follow(latch);
+        }
         latch.start();
         program.watchEndless("waiting at the latch", latch.await());
         return new Candidacy(latch::resign, latch::close, latch::shutdown);

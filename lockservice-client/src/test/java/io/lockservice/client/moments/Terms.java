@@ -1,12 +1,15 @@
 package io.lockservice.client.moments;
 
+import io.lockservice.client.election.LeaderLatch;
 import io.lockservice.client.election.Leadership;
+import java.util.function.BooleanSupplier;
 
 /** The calls that tell one candidate to start and to stop. They take turns. */
 final class Terms {
     private final Program program;
     private final String what;
     private boolean isLeading;
+    private BooleanSupplier leads = () -> isLeading;
 
     Terms(Program program, String what) {
         this.program = program;
@@ -16,6 +19,16 @@ final class Terms {
     void begin(Leadership leadership) {
         program.world.story.expect(!isLeading, () -> program.name + " was elected twice for " + what);
         isLeading = true;
+        believe(leadership);
+    }
+
+    /** For a latch without listeners, which gets no calls: the program asks it and waits for it. */
+    void follow(LeaderLatch latch) {
+        leads = latch::hasLeadership;
+        latch.await().onSuccess(this::believe);
+    }
+
+    private void believe(Leadership leadership) {
         program.world.beliefs.lock(program.name, leadership.name(), leadership.token(), leadership::isLeader);
     }
 
@@ -25,11 +38,11 @@ final class Terms {
     }
 
     boolean isLeading() {
-        return isLeading;
+        return leads.getAsBoolean();
     }
 
     void expectStopped() {
         program.world.story.expect(
-                !isLeading, () -> program.name + " has closed " + what + ", but was not told to stop");
+                !isLeading(), () -> program.name + " has closed " + what + ", but was not told to stop");
     }
 }

@@ -13,6 +13,8 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.state.Elapsed;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
@@ -219,6 +221,17 @@ public final class Cell {
 
     public long revision() {
         return state().revision();
+    }
+
+    /** How many slots the log has, without those in which the leader only notes acknowledged events, at most twice a second. */
+    public long slots() {
+        return journal.stream()
+                .filter(record -> record instanceof LogRecord.Accepted accepted
+                        && accepted.entry().value().commands().stream()
+                                .map(CommandCodec::decode)
+                                .anyMatch(command -> !(command instanceof Command.AcknowledgeEvents
+                                        || command instanceof Command.SetTime)))
+                .count();
     }
 
     public List<Reply.SessionDetail> sessions() {

@@ -7,7 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,7 @@ public final class VirtualTime {
         private long suspendedNanos;
         private long sleptNanos;
         private Runnable beforeReading = () -> {};
+        private Function<String, ExecutorService> threads = Loop.super::newThread;
 
         /** Pauses the process. Its timers do not run while time passes. */
         public void pause() {
@@ -94,6 +98,16 @@ public final class VirtualTime {
         /** Runs {@code work} just before the next reading of the clock, like a pause at that moment. */
         public void beforeNextReading(Runnable work) {
             beforeReading = work;
+        }
+
+        /** Replaces the real threads that this process would start. */
+        public void threads(Supplier<ExecutorService> value) {
+            threads = name -> value.get();
+        }
+
+        @Override
+        public ExecutorService newThread(String name) {
+            return threads.apply(name);
         }
 
         @Override
