@@ -5,11 +5,13 @@ import java.util.AbstractSet;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Names that are in order already, as a set from which a {@link TreeSet} builds its tree without comparing them. */
+@SuppressWarnings("JdkObsolete") // TreeSet's constructor takes a SortedSet.
 final class AscendingNames extends AbstractSet<Name> implements SortedSet<Name> {
     private final List<Name> names;
 
@@ -17,7 +19,7 @@ final class AscendingNames extends AbstractSet<Name> implements SortedSet<Name> 
         this.names = names;
     }
 
-    static TreeSet<Name> toTree(List<Name> ascending) {
+    static NavigableSet<Name> toTree(List<Name> ascending) {
         return new TreeSet<>(new AscendingNames(ascending));
     }
 

@@ -34,7 +34,7 @@ public final class Namespace implements Table {
     /** Only looked up, and iterated where the order does not matter. */
     private final Map<Name, Node> nodes = new HashMap<>();
 
-    private TreeSet<Name> names = new TreeSet<>();
+    private NavigableSet<Name> names = new TreeSet<>();
 
     /** The names that {@link #load} has added, in order. */
     private List<Name> loaded = new ArrayList<>(0);
