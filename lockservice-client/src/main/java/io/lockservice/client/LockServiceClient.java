@@ -12,12 +12,14 @@ import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Observers;
 import io.lockservice.client.observe.UserCode;
+import io.lockservice.client.time.ThreadLoop;
 import io.lockservice.client.time.VertxLoop;
 import io.lockservice.client.time.WatchedLoop;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.HttpTransport;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.transport.SocketTransport;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.transport.channel.ChannelSettings;
 import io.lockservice.client.transport.channel.ChannelTransport;
@@ -78,6 +80,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final Supplier<String> host;
     private final Closing closing;
     private final @Nullable Vertx own;
+    private final @Nullable ThreadLoop ownThread;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final Set<Future<Session>> openings = new LinkedHashSet<>();
     private final Set<Future<Void>> closings = new LinkedHashSet<>();
@@ -98,8 +101,9 @@ public final class LockServiceClient implements AutoCloseable {
         this.observers = new Observers();
         this.failover = new Failover(this.loop, transport, settings, chance, this::sawEpoch, observers);
         this.mostWaits = Math.min(options.maxWaitingCalls(), WAITS_ON_A_CHANNEL);
-        this.closing = new Closing(this.loop, own != null);
         this.own = own;
+        this.ownThread = loop instanceof ThreadLoop thread ? thread : null;
+        this.closing = new Closing(this.loop, own != null || ownThread != null);
         this.host = options.host();
     }
 
@@ -120,6 +124,21 @@ public final class LockServiceClient implements AutoCloseable {
         return Libraries.CLIENT.start(() -> create(options));
     }
 
+    /**
+     * Creates a client that starts sooner, for {@code lockctl}: it has no event loop of Vert.x, no channels, and no limit of connections.
+     *
+     * @hidden
+     */
+    public static LockServiceClient connectForFewCalls(ClientOptions options) {
+        Loop loop = new ThreadLoop(System::nanoTime, System::currentTimeMillis);
+        Transport transport = new SocketTransport(options.tls(), options.connectTimeoutMs());
+        LockServiceClient client = new LockServiceClient(loop, transport, options, chance(), null);
+        if (!options.files().isEmpty()) {
+            client.renewal = Renewal.begin(options.files());
+        }
+        return client;
+    }
+
     private static LockServiceClient create(ClientOptions options) {
         Vertx own = options.vertx() == null ? ownVertx() : null;
         Vertx vertx = options.vertx() == null ? own : options.vertx();
@@ -127,8 +146,7 @@ public final class LockServiceClient implements AutoCloseable {
             throw new IllegalStateException("no Vert.x");
         }
         VertxLoop loop = new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis);
-        Failover.Chance chance = new Failover.Chance(new Random(), uniquePrefix());
-        LockServiceClient client = new LockServiceClient(loop, transport(vertx, loop, options), options, chance, own);
+        LockServiceClient client = new LockServiceClient(loop, transport(vertx, loop, options), options, chance(), own);
         if (!options.files().isEmpty()) {
             client.renewal = Renewal.begin(vertx, options.files());
         }
@@ -378,9 +396,14 @@ public final class LockServiceClient implements AutoCloseable {
             reading.stop();
         }
         failover.close();
-        return loop.endCalls()
-                .transform(ignored -> transport.close())
-                .transform(ignored -> own == null ? Future.<Void>succeededFuture() : own.close());
+        return loop.endCalls().transform(ignored -> transport.close()).transform(ignored -> closeLoop());
+    }
+
+    private Future<Void> closeLoop() {
+        if (ownThread != null) {
+            return ownThread.close();
+        }
+        return own == null ? Future.succeededFuture() : own.close();
     }
 
     /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in a callback from this client. */
@@ -483,10 +506,11 @@ public final class LockServiceClient implements AutoCloseable {
         }
     }
 
-    private static String uniquePrefix() {
+    private static Failover.Chance chance() {
         byte[] bytes = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(bytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes) + ".";
+        return new Failover.Chance(
+                new Random(), Base64.getUrlEncoder().withoutPadding().encodeToString(bytes) + ".");
     }
 
     /** A small instance with daemon threads. It does not cache host names, because replicas may move to other addresses. */

@@ -3,6 +3,7 @@ package io.lockservice.client.cli;
 import io.lockservice.client.cli.shell.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -46,6 +47,28 @@ record Arguments(List<String> own, List<String> program) {
             }
         }
         return new Arguments(all, List.of());
+    }
+
+    /**
+     * Returns the one of {@code commands} that follows the options of {@code root}. Null if there is none, or if something before it may
+     * need all commands: help, a file of arguments, or a mistake.
+     */
+    static @Nullable String command(CommandSpec root, List<String> commands, List<String> all) {
+        boolean isValue = false;
+        for (String word : all) {
+            if (commands.contains(word) || word.startsWith("@")) {
+                return isValue || word.startsWith("@") ? null : word;
+            }
+            OptionSpec option = root.optionsMap().get(word.split("=", 2)[0]);
+            if (isValue) {
+                isValue = false;
+            } else if (option == null || option.usageHelp() || option.versionHelp()) {
+                return null;
+            } else {
+                isValue = option.arity().min() > 0 && !word.contains("=");
+            }
+        }
+        return null;
     }
 
     /** Returns the line in a form in which picocli leaves the program's words as they are. */

@@ -188,12 +188,13 @@ final class Lockctl {
 
     /**
      * Describes the command line to picocli. Describing all commands takes longer than most of them run, so the others are left
-     * out if the first argument names a command.
+     * out if the arguments clearly name one.
      */
     private CommandLine line(String... arguments) {
         CommandLine line = new CommandLine(this);
-        if (arguments.length > 0 && COMMANDS.contains(arguments[0])) {
-            line.addSubcommand(command(arguments[0]));
+        String named = Arguments.command(line.getCommandSpec(), COMMANDS, List.of(arguments));
+        if (named != null) {
+            line.addSubcommand(command(named));
         } else if (!Arrays.equals(arguments, VERSION)) {
             COMMANDS.forEach(each -> line.addSubcommand(command(each)));
             line.addSubcommand(new CompletionCommand(console));

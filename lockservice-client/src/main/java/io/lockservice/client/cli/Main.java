@@ -8,6 +8,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.security.Security;
+import java.util.Properties;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
@@ -15,22 +17,23 @@ import picocli.CommandLine.Help.Ansi;
 
 /** The main class of {@code lockctl}. */
 public final class Main {
-    private static final String NAME_SERVER = "io.netty.resolver.dns.defaultNameServerFallback";
-    private static final String FLIGHT_RECORDER = "io.netty.jfr.enabled";
     private static final Logger ALL = LogManager.getLogManager().getLogger("");
 
     private Main() {}
 
     /** Runs the command line and exits with its status. */
     public static void main(String[] arguments) {
-        if (System.getProperty(NAME_SERVER) == null) {
-            // Without a name server in /etc/resolv.conf, Netty would send the cell's host names to a public one.
-            System.setProperty(NAME_SERVER, "127.0.0.1");
-        }
-        if (System.getProperty(FLIGHT_RECORDER) == null) {
-            // Netty would load the classes of Java Flight Recorder, which takes a while.
-            System.setProperty(FLIGHT_RECORDER, "false");
-        }
+        Properties settings = System.getProperties();
+        // Without a name server in /etc/resolv.conf, Netty would send the cell's host names to a public one.
+        settings.putIfAbsent("io.netty.resolver.dns.defaultNameServerFallback", "127.0.0.1");
+        // Netty would load the classes of Java Flight Recorder, which takes a while.
+        settings.putIfAbsent("io.netty.jfr.enabled", "false");
+        // The key of a certificate passes through a key store in memory, whose password would be hashed 10,000 times,
+        // twice.
+        settings.putIfAbsent("keystore.pkcs12.keyPbeIterationCount", "1");
+        // A replica may get its name, or another address, between two attempts.
+        Security.setProperty("networkaddress.cache.ttl", "0");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
         // Commands report failures themselves, in one line, so turn off all log messages.
         ALL.setLevel(Level.OFF);
         Libraries.CLIENT.trust();

@@ -5,6 +5,8 @@ import io.lockservice.credentials.TlsKeys;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.CertificateExpiredException;
@@ -14,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +92,18 @@ public record Tls(
             options.setKeyCertOptions(certificate.value());
         }
         return options;
+    }
+
+    /** Begins TLS on a socket that is connected to {@code host}. Blocks until that is done, or until the socket is closed. */
+    public Socket handshake(Socket plain, String host) throws IOException {
+        // Certificates name a host without the final dot.
+        String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+        SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(plain, name, plain.getPort(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm(verifyHostName ? HTTPS : "");
+        socket.setSSLParameters(parameters);
+        socket.startHandshake();
+        return socket;
     }
 
     /** For connections of the JDK's HTTP client, which always verifies host names. */

@@ -2,8 +2,10 @@ package io.lockservice.client.transport;
 
 import io.lockservice.text.HostPort;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The address of a replica. The host name is looked up at each connect, so a replica may move to another IP address.
@@ -13,8 +15,8 @@ import java.util.regex.Pattern;
  * @param tls whether to use HTTPS
  */
 public record Address(String host, int port, boolean tls) {
-    private static final int HTTP_PORT = 80;
-    private static final int HTTPS_PORT = 443;
+    static final int HTTP_PORT = 80;
+    static final int HTTPS_PORT = 443;
     private static final int MAX_PORT = 65_535;
 
     /**
@@ -60,6 +62,20 @@ public record Address(String host, int port, boolean tls) {
     /** The host as in URLs and in the {@code Host} header, with an IPv6 address in brackets. */
     public String urlHost() {
         return HostPort.host(host);
+    }
+
+    /** Written out, because Java generates some fifteen classes when a program first uses the methods that a record has by itself. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Address address
+                && host.equals(address.host)
+                && port == address.port
+                && tls == address.tls;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(host, port, tls);
     }
 
     @Override

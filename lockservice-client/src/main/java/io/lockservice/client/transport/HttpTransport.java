@@ -1,7 +1,6 @@
 package io.lockservice.client.transport;
 
 import io.lockservice.client.credentials.Tls;
-import io.lockservice.client.credentials.TlsFailure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -19,7 +18,7 @@ import java.util.Map;
  * @hidden
  */
 public final class HttpTransport implements Transport {
-    private static final int IDLE_SECONDS = 60;
+    static final int IDLE_SECONDS = 60;
 
     private final Tls tls;
     private final Map<Lane, HttpClient> lanes = new EnumMap<>(Lane.class);
@@ -58,7 +57,7 @@ public final class HttpTransport implements Transport {
             return Future.failedFuture(new IllegalStateException("no connections for " + call.lane()));
         }
         return client.request(options(call))
-                .recover(cause -> Future.failedFuture(notSent(call, cause)))
+                .recover(cause -> Future.failedFuture(NotSentException.of(call, cause)))
                 .compose(request -> exchange(request, call));
     }
 
@@ -83,15 +82,9 @@ public final class HttpTransport implements Transport {
         return options;
     }
 
-    private static NotSentException notSent(Call call, Throwable cause) {
-        return new NotSentException("cannot reach " + call.address() + ": " + TlsFailure.message(cause), cause);
-    }
-
     private static Future<Response> exchange(HttpClientRequest request, Call call) {
         var answer = call.body() == null ? request.send() : request.send(call.body());
-        // With TLS 1.3 a replica may refuse the client's certificate only after the client has sent its request.
-        Future<Response> whole = answer.recover(
-                        cause -> Future.failedFuture(TlsFailure.reason(cause) == null ? cause : notSent(call, cause)))
+        Future<Response> whole = answer.recover(cause -> Future.failedFuture(NotSentException.ifRefused(call, cause)))
                 .compose(head -> head.body().map(body -> new Response(head.statusCode(), head.headers(), body)));
         Push push = call.push();
         if (push != null) {

@@ -10,9 +10,11 @@ import io.lockservice.client.cli.shell.Shell;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 class ArgumentsTest {
     @ParameterizedTest
@@ -37,5 +39,25 @@ class ArgumentsTest {
                 .addSubcommand(new RegisterCommand(shell));
         Arguments split = Arguments.of(root.getCommandSpec(), List.of(line.split(" ")));
         assertEquals(program, String.join(" ", split.program()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    cat ls                              | cat
+                    --cell a:1 --json --timeout=1 ls cat | ls
+                    --cell=a:1 cat --help               | cat
+                    --help cat                          |
+                    -V cat                              |
+                    --cell ls cat                       |
+                    --cell @more cat                    |
+                    @options cat                        |
+                    --other cat                         |
+                    other cat                           |
+                    -- cat                              |
+                    --json                              |
+                    """)
+    void theCommandIsFoundBehindTheGlobalOptions(String line, @Nullable String command) {
+        CommandSpec root = new CommandLine(new CellOptions()).getCommandSpec().mixinStandardHelpOptions(true);
+        assertEquals(command, Arguments.command(root, List.of("cat", "ls"), List.of(line.split(" "))));
     }
 }

@@ -15,16 +15,18 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After an error on the event loop, operations in progress never complete. No command may wait for them. */
 class BrokenLoopTest {
-    @Test
-    void anErrorOnTheEventLoopEndsTheWait() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anErrorOnTheEventLoopEndsTheWait(boolean hasVertx) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console console = new Console(InputStream.nullInputStream(), nowhere, nowhere, Map.of(), false);
         Shell shell = new Shell(console, new CellOptions());
-        try (LockServiceClient client = shell.connect()) {
+        try (LockServiceClient client = hasVertx ? shell.connectWithVertx(true) : shell.connect()) {
             client.loop().execute(() -> {
                 throw new NoClassDefFoundError("io/lockservice/Replaced");
             });

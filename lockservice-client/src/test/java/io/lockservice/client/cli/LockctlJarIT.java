@@ -105,6 +105,21 @@ class LockctlJarIT extends CellTest {
         assertEquals(143, status("lock", "/ls/local/l", "--", "sh", "-c", "kill -TERM $$"));
     }
 
+    /** Most of the time of a short command goes into the classes that it loads. */
+    @Test
+    void aReadLoadsNoOtherCommandAndNoEventLoop() throws Exception {
+        here("put", "/ls/local/read").done();
+        Path log = directory.resolve("classes");
+        Process process = jar(List.of("env", "JDK_JAVA_OPTIONS=-Xlog:class+load:file=" + log), "cat", "/ls/local/read");
+        process.getInputStream().readAllBytes();
+        assertEquals(0, process.waitFor());
+        String loaded = Files.readString(log);
+        assertTrue(loaded.contains(".CatCommand "));
+        for (String costly : List.of(".PutCommand ", ".SingleThreadEventExecutor ", ".ObjectMapper ")) {
+            assertFalse(loaded.contains(costly), costly);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"C", "C.UTF-8"})
     void theCommandGetsTheBytesOfItsArgumentsWhateverTheLocale(String locale) throws Exception {

@@ -32,14 +32,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whole clients, over HTTP and over channels, against servers with TLS. */
+/** Whole clients, with each transport, against servers with TLS. */
 @Timeout(60)
 @Tag("long")
 class HttpsTest {
     private static final Operation READ = Operation.get("/v1/cell").onlyOnce();
     private static final Operation WRITE = Operation.put("/v1/files/ls/local/x").onlyOnce();
+
+    private enum Way {
+        CHANNEL,
+        HTTP,
+        SOCKETS
+    }
 
     private final Vertx vertx = Vertx.vertx();
     private final List<LockServiceClient> clients = new ArrayList<>();
@@ -68,10 +74,11 @@ class HttpsTest {
         return made;
     }
 
-    private LockServiceClient client(ClientOptions options) {
+    private LockServiceClient client(ClientOptions options, Way way) {
         // The first handshakes of a JVM are slow.
-        LockServiceClient client = LockServiceClient.connect(
-                options.vertx(vertx).connectTimeoutMs(30_000).attemptTimeoutMs(30_000));
+        options.vertx(vertx).connectTimeoutMs(30_000).attemptTimeoutMs(30_000).channel(way == Way.CHANNEL);
+        LockServiceClient client =
+                way == Way.SOCKETS ? LockServiceClient.connectForFewCalls(options) : LockServiceClient.connect(options);
         clients.add(client);
         return client;
     }
@@ -80,30 +87,29 @@ class HttpsTest {
         return TestCell.await(client.execute(READ)).json();
     }
 
-    private static void assertAnswer(JsonNode answer, String client, String authorization, boolean channel) {
+    private static void assertAnswer(JsonNode answer, String client, String authorization, Way way) {
         assertEquals(client, answer.path("client").asText());
         assertEquals(authorization, answer.path("authorization").asText());
-        assertEquals(channel ? "channel" : "http", answer.path("by").asText());
+        assertEquals(way == Way.CHANNEL ? "channel" : "http", answer.path("by").asText());
     }
 
     private void assertRefused(ClientOptions options, String reason) {
-        for (boolean channel : new boolean[] {true, false}) {
+        for (Way way : Way.values()) {
             NoLeaderException refused = TestCell.failure(
-                    NoLeaderException.class, client(options.channel(channel)).execute(WRITE));
+                    NoLeaderException.class, client(options, way).execute(WRITE));
             assertTrue(String.valueOf(refused.getMessage()).contains(reason), refused::toString);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theReplicaSeesTheCertificateAndTheToken(boolean channel) {
+    @EnumSource
+    void theReplicaSeesTheCertificateAndTheToken(Way way) {
         SecureReplica replica = new SecureReplica(vertx, files);
-        ClientOptions options =
-                ClientOptions.of(replica.url()).authority(files.authority()).channel(channel);
-        assertAnswer(ask(client(options)), "nobody", "null", channel);
+        ClientOptions options = ClientOptions.of(replica.url()).authority(files.authority());
+        assertAnswer(ask(client(options, way)), "nobody", "null", way);
         options.certificate(files.certificate("operator"), files.key("operator"))
                 .bearerToken("secret");
-        assertAnswer(ask(client(options)), "CN=operator", "Bearer secret", channel);
+        assertAnswer(ask(client(options, way)), "CN=operator", "Bearer secret", way);
     }
 
     @Test
@@ -130,16 +136,17 @@ class HttpsTest {
         assertRefused(
                 ClientOptions.of("https://localhost:" + replica.port()).authority(elsewhere.authority()),
                 "not valid for this host");
-        assertAnswer(ask(client(options.verifyHostName(false).channel(true))), "nobody", "null", true);
-        assertAnswer(ask(client(options.channel(false))), "nobody", "null", false);
+        for (Way way : Way.values()) {
+            assertAnswer(ask(client(options.verifyHostName(false), way)), "nobody", "null", way);
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anIpv6AddressIsVerifiedWithoutItsBrackets(boolean channel) {
+    @EnumSource
+    void anIpv6AddressIsVerifiedWithoutItsBrackets(Way way) {
         SecureReplica replica = new SecureReplica(vertx, files, "::1");
         ClientOptions options = ClientOptions.of(replica.url()).authority(files.authority());
-        assertAnswer(ask(client(options.channel(channel))), "nobody", "null", channel);
+        assertAnswer(ask(client(options, way)), "nobody", "null", way);
     }
 
     @Test
@@ -157,12 +164,12 @@ class HttpsTest {
                         request.response().setStatusCode(400).end("Client sent an HTTP request to an HTTPS server."))
                 .listen(0, "127.0.0.1"));
         assertRefused(ClientOptions.of("https://127.0.0.1:" + plain.actualPort()), "does not use TLS; write http://");
-        String message = TestCell.failure(
-                        RuntimeException.class,
-                        client(ClientOptions.of("http://127.0.0.1:" + plain.actualPort()))
-                                .execute(READ))
-                .toString();
-        assertTrue(message.contains("uses TLS; write https:// instead of http://"), message);
+        for (Way way : Way.values()) {
+            LockServiceClient client = client(ClientOptions.of("http://127.0.0.1:" + plain.actualPort()), way);
+            String message = TestCell.failure(RuntimeException.class, client.execute(READ))
+                    .toString();
+            assertTrue(message.contains("uses TLS; write https:// instead of http://"), message);
+        }
     }
 
     @Test
@@ -176,32 +183,35 @@ class HttpsTest {
                 .listen(0, "127.0.0.1"));
         SecureReplica replica = new SecureReplica(vertx, files);
         replica.redirectTo("http://127.0.0.1:" + plain.actualPort());
-        for (boolean channel : new boolean[] {true, false}) {
+        for (Way way : Way.values()) {
             TestCell.failure(
                     RuntimeException.class,
-                    client(ClientOptions.of(replica.url())
-                                    .authority(files.authority())
-                                    .bearerToken("secret")
-                                    .channel(channel))
+                    client(
+                                    ClientOptions.of(replica.url())
+                                            .authority(files.authority())
+                                            .bearerToken("secret"),
+                                    way)
                             .execute(READ));
         }
         assertEquals(List.of(), heard);
     }
 
-    @Test
-    void newConnectionsUseRenewedFiles() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"HTTP", "SOCKETS"})
+    void newConnectionsUseRenewedFiles(Way way) throws IOException {
         SecureReplica replica = new SecureReplica(vertx, files);
         Path own = directory.resolve("own.pem");
         Path key = directory.resolve("own.key");
         Path token = Files.writeString(directory.resolve("token"), "old\n");
         Files.copy(files.certificate("operator"), own);
         Files.copy(files.key("operator"), key);
-        LockServiceClient client = client(ClientOptions.of(replica.url())
-                .authority(files.authority())
-                .certificate(own, key)
-                .bearerTokenFile(token)
-                .channel(false));
-        assertAnswer(ask(client), "CN=operator", "Bearer old", false);
+        LockServiceClient client = client(
+                ClientOptions.of(replica.url())
+                        .authority(files.authority())
+                        .certificate(own, key)
+                        .bearerTokenFile(token),
+                way);
+        assertAnswer(ask(client), "CN=operator", "Bearer old", way);
         Files.copy(files.certificate("billing"), own, StandardCopyOption.REPLACE_EXISTING);
         Files.copy(files.key("billing"), key, StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(token, "new");
@@ -217,12 +227,12 @@ class HttpsTest {
         SecureReplica replica = new SecureReplica(vertx, files);
         AtomicReference<String> token = new AtomicReference<>("old");
         LockServiceClient client = client(
-                ClientOptions.of(replica.url()).authority(files.authority()).bearerTokenFrom(token::get));
-        assertAnswer(ask(client), "nobody", "Bearer old", true);
+                ClientOptions.of(replica.url()).authority(files.authority()).bearerTokenFrom(token::get), Way.CHANNEL);
+        assertAnswer(ask(client), "nobody", "Bearer old", Way.CHANNEL);
         token.set("new");
-        assertAnswer(ask(client), "nobody", "Bearer new", true);
+        assertAnswer(ask(client), "nobody", "Bearer new", Way.CHANNEL);
         token.set("not a token");
-        assertAnswer(ask(client), "nobody", "Bearer new", true);
+        assertAnswer(ask(client), "nobody", "Bearer new", Way.CHANNEL);
         assertEquals(List.of("Bearer old", "Bearer new"), replica.channels);
     }
 

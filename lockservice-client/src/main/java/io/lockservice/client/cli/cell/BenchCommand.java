@@ -52,6 +52,12 @@ public final class BenchCommand extends CellCommand {
         super(shell);
     }
 
+    /** Hundreds of calls at a time need an event loop. */
+    @Override
+    protected LockServiceClient connect() {
+        return shell().connectWithVertx(false);
+    }
+
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         long warmMs = Durations.ms("--warm", warmSeconds, 0, MOST_SECONDS);

@@ -39,9 +39,14 @@ public abstract class CellCommand implements Callable<Integer> {
         return false;
     }
 
+    /** Creates the client for {@link #run}. */
+    protected LockServiceClient connect() {
+        return waits() ? shell.connectWithVertx(true) : shell.connect();
+    }
+
     @Override
     public final Integer call() throws Exception {
-        LockServiceClient client = shell.connect(waits());
+        LockServiceClient client = connect();
         boolean reached = false;
         try {
             int status = run(client);

@@ -41,38 +41,51 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         this(console, options, new CompletableFuture<>());
     }
 
-    /** Creates a client for the cell in the options. Sends nothing yet. */
+    /** Creates a client for a few calls at a time to the cell in the options. Sends nothing yet. */
     public LockServiceClient connect() {
-        return connect(false);
+        return forFewCalls(forCell());
     }
 
-    /** Creates a client that uses no other replicas than those at these addresses. Sends nothing yet. */
+    /** The same, but the client uses no other replicas than those at these addresses. */
     public LockServiceClient connect(List<Address> addresses) {
-        return connect(addresses, false, false);
+        return forFewCalls(at(addresses).followLeader(false));
     }
 
-    /** {@code waits}: see {@link CellCommand#waits}. A stale read is for the replicas that the user has named. */
-    LockServiceClient connect(boolean waits) {
-        return connect(addresses(), waits, !options.stale().isGiven());
+    /** Creates the client that programs have, with or without channels. It takes longer to start. */
+    public LockServiceClient connectWithVertx(boolean channel) {
+        LockServiceClient client = LockServiceClient.connect(
+                forCell().maxConnections(MOST_CONNECTIONS).channel(channel));
+        client.loop().execute(() -> Vertx.currentContext().exceptionHandler(this::thrownOnLoop));
+        return client;
     }
 
-    private LockServiceClient connect(List<Address> addresses, boolean waits, boolean follows) {
+    /** A stale read is for the replicas that the user has named. */
+    private ClientOptions forCell() {
+        return at(addresses()).followLeader(!options.stale().isGiven());
+    }
+
+    private ClientOptions at(List<Address> addresses) {
         String[] urls = addresses.stream().map(Address::toString).toArray(String[]::new);
         long timeoutMs = options.timeoutMs();
-        ClientOptions secured = options.identity().applyTo(ClientOptions.of(urls), console);
-        LockServiceClient client = LockServiceClient.connect(secured.operationTimeoutMs(timeoutMs)
+        return options.identity()
+                .applyTo(ClientOptions.of(urls), console)
+                .operationTimeoutMs(timeoutMs)
                 .attemptTimeoutMs(Math.min(timeoutMs, 3_000))
-                .maxConnections(MOST_CONNECTIONS)
-                .traceparentFrom(() -> console.variable("TRACEPARENT"))
-                .followLeader(follows)
-                .channel(waits));
+                .traceparentFrom(() -> console.variable("TRACEPARENT"));
+    }
+
+    private LockServiceClient forFewCalls(ClientOptions chosen) {
+        LockServiceClient client = LockServiceClient.connectForFewCalls(chosen);
         client.loop()
-                .execute(() -> Vertx.currentContext().exceptionHandler(thrown -> {
-                    if (thrown instanceof Error) {
-                        broken.completeExceptionally(thrown);
-                    }
-                }));
+                .execute(() ->
+                        Thread.currentThread().setUncaughtExceptionHandler((loop, thrown) -> thrownOnLoop(thrown)));
         return client;
+    }
+
+    private void thrownOnLoop(Throwable thrown) {
+        if (thrown instanceof Error) {
+            broken.completeExceptionally(thrown);
+        }
     }
 
     /** Sends a call, as a stale read if the user has asked for that. */
