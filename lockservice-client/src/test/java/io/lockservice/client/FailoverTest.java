@@ -267,6 +267,16 @@ class FailoverTest {
     }
 
     @Test
+    void risksNoUnknownOutcomeOfARefusedWriteInItsLastMoments() {
+        fixture.network.all(ReplicaMode.OVERLOADED);
+        Future<Response> write = client.execute(WRITE);
+        fixture.time.advanceMs(9_760);
+        fixture.network.all(ReplicaMode.SILENT);
+        fixture.time.advanceMs(250);
+        assertFalse(ClientFixture.failure(NoLeaderException.class, write).outcomeUnknown());
+    }
+
+    @Test
     void leavesAReplicaThatHasTooManyConnectionsAtOnce() {
         fixture.network.replica(ClientFixture.A, ReplicaMode.CROWDED);
         Future<Response> write = client.execute(WRITE);

@@ -44,6 +44,10 @@ public final class Attempts {
     private static final System.Logger LOG = System.getLogger(Attempts.class.getName());
     private static final int UNAUTHORIZED = 401;
     private static final long LAST_MOMENT_MS = 20;
+
+    /** After a busy replica has refused a write, an attempt with less time would only risk that its outcome is unknown. */
+    private static final long SHORTEST_WRITE_MS = 250;
+
     private static final int ACCEPTED = 202;
 
     private final Failover failover;
@@ -154,12 +158,16 @@ public final class Attempts {
                 failover.endpoints().choose(nowNanos, lastFailed).waitMs(),
                 pauses.delayMs(Math.max(0, beyondFirstRound)));
         pauseMs = Math.max(atLeastMs, pauses.cap(pauseMs));
+        boolean isTooLate = atLeastMs > 0 && isDoneOnce() && !mayBeDone && leftMs / 2 < SHORTEST_WRITE_MS;
         if (leftMs <= LAST_MOMENT_MS || operation.timing().once()) {
             giveUp();
         } else if (unasked() != null) {
             send();
         } else if (refusedIdentity != null && !waitsForIdentity()) {
             giveUp();
+        } else if (isTooLate) {
+            // A caller that tries again at once must still have paused.
+            timer = failover.loop().after(Math.min(pauseMs, leftMs), this::giveUp);
         } else if (pauseMs > 0) {
             // Wait at most half of the time left, so that there is always a last attempt before the deadline.
             timer = failover.loop().after(Math.min(pauseMs, leftMs / 2), this::send);
