@@ -125,6 +125,7 @@ public final class CheckpointPolicy {
     private boolean refused;
     private long refusedNanos;
     private boolean cramped;
+    private boolean hasSpareRoom = true;
     private boolean catchingUp;
     private long startedNanos = Long.MIN_VALUE;
 
@@ -134,7 +135,6 @@ public final class CheckpointPolicy {
         this.random = random;
         found.forEach(each -> keep(each, KEPT + 1));
         if (kept.size() > KEPT) {
-
             earlySlot = takenSlot;
             isCountLost = true;
         }
@@ -208,6 +208,14 @@ public final class CheckpointPolicy {
         cramped = isCramped;
     }
 
+    /**
+     * Sets whether the disk has room for an early checkpoint. That one frees nothing, so it must not take the room of the next regular one:
+     * nothing could then be deleted any more.
+     */
+    public void spareRoom(boolean hasIt) {
+        hasSpareRoom = hasIt;
+    }
+
     /** Sets whether the replica lacks much of the log. A checkpoint that only shortens the next start then waits. */
     public void catchingUp(boolean isCatchingUp) {
         catchingUp = isCatchingUp;
@@ -236,7 +244,7 @@ public final class CheckpointPolicy {
     }
 
     private boolean isEarlyDue() {
-        if (catchingUp || cramped || (isStopping && stateBytes > MOST_BYTES_AT_STOP)) {
+        if (catchingUp || cramped || !hasSpareRoom || (isStopping && stateBytes > MOST_BYTES_AT_STOP)) {
             return false;
         }
         boolean hasTime = isStopping || (isResting && commandsInSecond < RESTING_COMMANDS);

@@ -218,6 +218,8 @@ final class CheckpointDuties implements TransferHost {
             policy.want(nanos);
         } else if (input instanceof Input.Stopping) {
             policy.stopping();
+        } else if (input instanceof Input.SpareRoomChanged changed) {
+            policy.spareRoom(changed.hasSpareRoom());
         } else if (input instanceof Input.ChunkRead read) {
             sender.chunkRead(read.peer(), read.chunk());
         } else if (input instanceof Input.ChunkStored stored) {

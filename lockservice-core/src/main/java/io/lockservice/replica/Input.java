@@ -17,6 +17,7 @@ public sealed interface Input {
     /** An input that only concerns checkpoints. */
     sealed interface OfCheckpoints extends Input
             permits Stopping,
+                    SpareRoomChanged,
                     CheckpointTaken,
                     CheckpointRefused,
                     CheckpointWanted,
@@ -102,6 +103,9 @@ public sealed interface Input {
 
     /** The process is about to stop, so a checkpoint may be worth its time. See {@link Replica#delaysStop}. */
     record Stopping() implements OfCheckpoints {}
+
+    /** Whether the disk has room for an early checkpoint. Before the first of these it has. */
+    record SpareRoomChanged(boolean hasSpareRoom) implements OfCheckpoints {}
 
     /** {@link Effect.TakeCheckpoint} succeeded: the file is durable and was verified. */
     record CheckpointTaken(CheckpointName name) implements OfCheckpoints {}

@@ -118,6 +118,21 @@ class CheckpointPolicyTest {
     }
 
     @Test
+    void withoutSpareRoomOnTheDiskOnlyRegularCheckpointsAreDue() {
+        CheckpointPolicy any =
+                new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(name(1), name(2)), new SplittableRandom(1));
+        any.applied(commands(3, 25_000));
+        assertTrue(any.isDue(0));
+
+        any.spareRoom(false);
+
+        assertFalse(any.isDue(0));
+        any.applied(commands(4, 25_000));
+        assertTrue(any.isDue(0));
+        assertEquals(KeptCheckpoints.TWO, any.started(0));
+    }
+
+    @Test
     void restartsDoNotLetTheLogGrowBehindEarlyCheckpoints() {
         CheckpointPolicy any = new CheckpointPolicy(
                 settings(1 << 30, 1_000_000), List.of(name(1), name(2), name(3)), new SplittableRandom(1));

@@ -140,7 +140,8 @@ record ReplicaParts(
                         config.settings().get(DISK_LOW_BYTES), config.settings().getInt(DISK_RESERVE_BYTES)),
                 new ReplicaDisk(directory.path(), journal, checkpoints),
                 onLoop,
-                driver::diskRoom);
+                driver::diskRoom,
+                driver::spareRoom);
         @Nullable ReplicaTls tls = bus.tls();
         Sources sources = new Sources(
                 driver::status,

@@ -233,6 +233,11 @@ public final class ReplicaDriver implements ReplicaCalls {
         add(new Input.DiskRoomChanged(room));
     }
 
+    /** Reports whether the disk has room for an early checkpoint. Call on the event loop. */
+    public void spareRoom(boolean hasIt) {
+        add(new Input.SpareRoomChanged(hasIt));
+    }
+
     /** Hands over leadership if this replica leads. Call on the event loop. */
     public void resign() {
         add(new Input.Resign());

@@ -35,14 +35,19 @@ public final class DiskWatch implements AutoCloseable {
     /** Number of checks to skip after the reserve could not be created, because each attempt may write all of it. */
     private static final int LOOKS_BETWEEN_TRIES = 40;
 
+    /** Spare room is for an early checkpoint, and as much again, because it may be larger than the newest. */
+    private static final int SPARE_CHECKPOINTS = 2;
+
     private final String name;
     private final DiskLimits limits;
     private final Disk disk;
     private final Executor callbacks;
     private final Consumer<DiskSpace> told;
+    private final Consumer<Boolean> toldSpare;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
     private DiskSpace room = DiskSpace.ENOUGH;
+    private boolean hasSpareRoom = true;
     private int looksUntilTry;
     private long nextMs = LOOK_EVERY_MS;
 
@@ -75,13 +80,21 @@ public final class DiskWatch implements AutoCloseable {
      * @param name the replica's name, for the log and the thread
      * @param callbacks runs {@code told}: the driver's event loop
      * @param told receives every change. The initial value is {@link DiskSpace#ENOUGH}
+     * @param toldSpare receives every change of whether there would still be enough after an early checkpoint. The initial value is true
      */
-    public DiskWatch(String name, DiskLimits limits, Disk disk, Executor callbacks, Consumer<DiskSpace> told) {
+    public DiskWatch(
+            String name,
+            DiskLimits limits,
+            Disk disk,
+            Executor callbacks,
+            Consumer<DiskSpace> told,
+            Consumer<Boolean> toldSpare) {
         this.name = name;
         this.limits = limits;
         this.disk = disk;
         this.callbacks = callbacks;
         this.told = told;
+        this.toldSpare = toldSpare;
         this.thread = daemon(this::run, "disk-" + name);
     }
 
@@ -105,6 +118,7 @@ public final class DiskWatch implements AutoCloseable {
         try {
             long freeBytes = disk.freeBytes();
             long neededBytes = neededBytes();
+            spare(freeBytes - neededBytes >= SPARE_CHECKPOINTS * disk.checkpointBytes());
             if (freeBytes < neededBytes) {
                 // This reads a directory, so it is left out if it cannot change the result.
                 freeBytes += disk.unfinishedBytes();
@@ -114,6 +128,13 @@ public final class DiskWatch implements AutoCloseable {
             nextMs = Math.max(LOOK_EVERY_MS, Math.min(LONGEST_MS, lastsMs));
         } catch (IOException | UncheckedIOException failed) {
             LOG.log(Level.WARNING, "{0}: could not read the free space of its disk: {1}", name, failed);
+        }
+    }
+
+    private void spare(boolean hasIt) {
+        if (hasIt != hasSpareRoom) {
+            hasSpareRoom = hasIt;
+            callbacks.execute(() -> toldSpare.accept(hasIt));
         }
     }
 

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 class DiskWatchTest {
     private final FakeDisk disk = new FakeDisk();
     private final List<DiskSpace> told = new ArrayList<>();
+    private final List<Boolean> spare = new ArrayList<>();
     private final DiskWatch watch =
-            new DiskWatch("replica 1", new DiskLimits(1_000, 100), disk, Runnable::run, told::add);
+            new DiskWatch("replica 1", new DiskLimits(1_000, 100), disk, Runnable::run, told::add, spare::add);
 
     /** A disk without files. */
     private static final class FakeDisk implements DiskWatch.Disk {
@@ -75,6 +76,20 @@ class DiskWatchTest {
         assertEquals(9_900, disk.freeBytes);
         watch.look();
         assertEquals(9_900, disk.freeBytes);
+        assertEquals(List.of(), told);
+    }
+
+    @Test
+    void hasNoSpareRoomIfAnEarlyCheckpointCouldMakeTheDiskNearlyFull() {
+        disk.checkpointBytes = 2_000;
+        watch.look();
+        look(7_000);
+        assertEquals(List.of(), spare);
+        look(6_999);
+        look(3_000);
+        assertEquals(List.of(false), spare);
+        look(7_000);
+        assertEquals(List.of(false, true), spare);
         assertEquals(List.of(), told);
     }
 
