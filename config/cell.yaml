@@ -198,8 +198,7 @@ checkpoint:
   # or after logPercent of the size of the last checkpoint if that is more. It writes one sooner after `slots` slots, and of a
   # small state after 50,000 commands. It keeps two such checkpoints, and the journal since the older one. Between them it
   # writes early ones, also when it is idle or stops. After a restart it repeats only the commands after the newest.
-  # Small values make restarts faster and save disk space. With large values it writes less, and a replica that was down for long
-  # can still catch up from the journal of the others instead of copying a checkpoint.
+  # Small values make restarts faster and save disk space. With large values it writes less.
   # [1048576 to 1099511627776]
   logBytes: 67108864
   # [0 to 10000] With 0, a large state is written so often that this takes much of the CPU time, but the journal stays small.
@@ -207,6 +206,9 @@ checkpoint:
   logPercent: 200
   # [100 to 1000000000000]
   slots: 1000000
+  # [0 to 1000000000] A replica that lags fetches a fresh checkpoint from a follower if it lacks this many commands, and one more
+  # for each KiB of the state. With 0 it fetches one only if the log of the others is gone, and writes none for them.
+  catchUpCommands: 10000
 
 digest:
   # [100 to 1000000000] The replicas compare their states each time the log has grown by this many slots. A replica whose

@@ -218,7 +218,7 @@ public final class Learner {
     void want(int peer, long slot, long nowNanos) {
         targetSlot = Math.max(targetSlot, slot);
         ahead = peer;
-        if (askedSlot <= log.chosenSlot() && !early.continues(log.chosenSlot())) {
+        if (mayAskForMore()) {
             source = peer;
             ask(nowNanos);
         }
@@ -258,9 +258,13 @@ public final class Learner {
 
     /** Asks for more once all that has arrived is applied, so that a peer sends no faster than this replica works. */
     private void askIfDone(long nowNanos) {
-        if (askedSlot <= log.chosenSlot() && log.chosenSlot() < targetSlot && !early.continues(log.chosenSlot())) {
+        if (log.chosenSlot() < targetSlot && mayAskForMore()) {
             ask(nowNanos);
         }
+    }
+
+    private boolean mayAskForMore() {
+        return askedSlot <= log.chosenSlot() && !early.continues(log.chosenSlot()) && !host.isSkippingLog();
     }
 
     /** Sends chosen entries to a peer that lacks the slots from {@code fromSlot} on. */

@@ -44,6 +44,11 @@ public interface PaxosHost {
     /** Whether this replica is fetching a checkpoint, so that it is useless to ask for single entries. */
     boolean isFetchingCheckpoint();
 
+    /** Whether it fetches that checkpoint to save the work of entries that its peers would still send. */
+    default boolean isSkippingLog() {
+        return false;
+    }
+
     /** The next slot of the log is chosen and must be applied. */
     void chosen(LogEntry entry);
 

@@ -1,5 +1,6 @@
 package io.lockservice.replica;
 
+import static io.lockservice.settings.Setting.CHECKPOINT_CATCH_UP_COMMANDS;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
@@ -22,11 +23,14 @@ import io.lockservice.log.DiskSpace;
 import io.lockservice.log.LogEntry;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Paxos;
+import io.lockservice.transfer.SnapshotDonor;
 import io.lockservice.transfer.SnapshotReceiver;
+import io.lockservice.transfer.SnapshotRequests;
 import io.lockservice.transfer.SnapshotSender;
 import io.lockservice.transfer.TransferHost;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +50,8 @@ final class CheckpointDuties implements TransferHost {
     private final CheckpointPolicy policy;
     private final SnapshotSender sender;
     private final SnapshotReceiver transfer;
+    private final SnapshotDonor donor;
+    private final SnapshotRequests requests;
     private @Nullable Snapshot snapshot;
     private long snapshotSlot;
     private long gatheredNodes;
@@ -56,6 +62,7 @@ final class CheckpointDuties implements TransferHost {
     private long droppedSlot;
     private long nowNanos;
     private boolean leansOnSettings;
+    private boolean hasRoom = true;
 
     CheckpointDuties(
             ReplicaSettings settings,
@@ -74,11 +81,14 @@ final class CheckpointDuties implements TransferHost {
         policy.stateTakes(state.heapBytes());
         sender = new SnapshotSender(this, settings.values().getInt(PAXOS_CHUNK_BYTES), policy.newest());
         transfer = new SnapshotReceiver(this, settings.values().get(PAXOS_RETRANSMIT_MS));
+        donor = new SnapshotDonor(this, settings.values().get(CHECKPOINT_CATCH_UP_COMMANDS));
+        requests = new SnapshotRequests(this, settings.values().get(PAXOS_RETRANSMIT_MS));
     }
 
     /** An entry was applied. */
     void applied(LogEntry entry) {
         policy.applied(entry);
+        donor.applied(entry, state.heapBytes());
     }
 
     /** A command was applied. */
@@ -103,11 +113,17 @@ final class CheckpointDuties implements TransferHost {
     /** The free disk space changed. */
     void roomChanged(DiskSpace room) {
         policy.cramped(room == DiskSpace.LOW);
+        hasRoom = room == DiskSpace.ENOUGH;
     }
 
     /** Whether this replica is fetching a checkpoint from a peer. */
     boolean isFetching() {
         return transfer.isUnderWay();
+    }
+
+    /** Whether it does so because the log would cost more. */
+    boolean isSkippingLog() {
+        return transfer.isUnderWay() && requests.hasAsked();
     }
 
     /** Offers a checkpoint to {@code peer}, because the log cannot provide the chosen slots from {@code fromSlot} on. */
@@ -186,7 +202,33 @@ final class CheckpointDuties implements TransferHost {
     /** Does what is due at {@code nanos}. */
     void tick(long nanos) {
         nowNanos = nanos;
+        boolean wasUnderWay = transfer.isUnderWay();
         transfer.tick(paxos.chosenSlot(), nanos);
+        if (wasUnderWay && !transfer.isUnderWay()) {
+            // A donor that offers and then sends nothing must not keep this replica from the log.
+            requests.fetched(nanos);
+        }
+        if (!wouldSkipLog()) {
+            requests.withdraw();
+        } else if (!transfer.isUnderWay()) {
+            requests.lags(otherFollowers(), paxos.chosenSlot(), nanos);
+        }
+    }
+
+    /** A replica that is to lead needs the log at once, because the cell waits for it. */
+    private boolean wouldSkipLog() {
+        return !paxos.isCaughtUp()
+                && hasRoom
+                && leadership.leader() != 0
+                && leadership.leader() != settings.replicaId()
+                && settings.values().get(CHECKPOINT_CATCH_UP_COMMANDS) > 0
+                && Feature.FRESH_CHECKPOINTS.isKnownTo(settings.version());
+    }
+
+    private List<Integer> otherFollowers() {
+        return paxos.membership().configuration().voters().stream()
+                .filter(id -> id != settings.replicaId() && id != leadership.leader())
+                .toList();
     }
 
     /** Handles a message from a peer about checkpoints. */
@@ -196,6 +238,8 @@ final class CheckpointDuties implements TransferHost {
             sender.fetch(from, fetch);
         } else if (message instanceof TransferMessage.Fetched fetched) {
             transfer.fetched(fetched.chunk(), nanos);
+        } else if (message instanceof TransferMessage.Behind behind) {
+            donor.behind(from, behind.chosenSlot(), policy.newest(), hasRoom && paxos.isCaughtUp(), nanos);
         } else if (message instanceof TransferMessage.Offered offered) {
             if (!leadership.isLeading()) {
                 transfer.offered(from, offered.name(), from == leadership.leader(), paxos.chosenSlot(), nanos);
@@ -210,10 +254,11 @@ final class CheckpointDuties implements TransferHost {
         if (input instanceof Input.CheckpointTaken taken) {
             isWriting = false;
             policy.taken(taken.name());
-            changed();
+            changed(nanos);
         } else if (input instanceof Input.CheckpointRefused refused) {
             isWriting = false;
             policy.refused(refused.slot(), nanos);
+            donor.refused(nanos);
         } else if (input instanceof Input.CheckpointWanted) {
             policy.want(nanos);
         } else if (input instanceof Input.Stopping) {
@@ -226,6 +271,7 @@ final class CheckpointDuties implements TransferHost {
             transfer.stored(stored.name(), stored.endOffset(), nanos);
         } else if (input instanceof Input.TransferFailed failed) {
             transfer.failed(failed.name(), nanos);
+            requests.fetched(nanos);
         } else {
             throw new InvariantViolation(Check.noCaseFor(input));
         }
@@ -238,6 +284,7 @@ final class CheckpointDuties implements TransferHost {
     boolean install(Input.CheckpointInstalled installed, long nanos) {
         RestoredCheckpoint restored = installed.restored();
         transfer.ended(installed.name());
+        requests.fetched(nanos);
         policy.installed(installed.name());
         boolean isAhead = restored.slot() > paxos.chosenSlot() && !leadership.isLeading();
         if (isAhead) {
@@ -248,7 +295,7 @@ final class CheckpointDuties implements TransferHost {
             state.become(restored.state());
             paxos.installed(restored.slot(), restored.configuration(), nanos);
         }
-        changed();
+        changed(nanos);
         return isAhead;
     }
 
@@ -256,10 +303,11 @@ final class CheckpointDuties implements TransferHost {
      * Offers the newest checkpoint from now on, and drops the log that is no longer needed. The journal gets the
      * promise again first, because the old record may be in the part that is dropped.
      */
-    private void changed() {
+    private void changed(long nanos) {
         CheckpointName newest = policy.newest();
         if (newest != null) {
             sender.renewed(newest);
+            donor.covered(newest.slot(), nanos);
         }
         long slot = policy.droppableSlot();
         if (slot > droppedSlot) {
@@ -292,6 +340,11 @@ final class CheckpointDuties implements TransferHost {
     @Override
     public void installCheckpoint(CheckpointName name) {
         outbox.add(new Effect.InstallCheckpoint(name));
+    }
+
+    @Override
+    public void wantCheckpoint() {
+        policy.want(nowNanos);
     }
 
     @Override

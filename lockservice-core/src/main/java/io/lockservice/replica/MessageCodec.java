@@ -15,6 +15,7 @@ import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.PaxosMessageCodec;
 import io.lockservice.replica.Message.Finding;
 import io.lockservice.request.Footprint;
+import io.lockservice.transfer.TransferMessage;
 import io.lockservice.transfer.TransferMessageCodec;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -71,6 +72,8 @@ public final class MessageCodec {
             return Feature.TOLD_HEAPS;
         } else if (message instanceof Message.Delayed) {
             return Feature.TOLD_READERS;
+        } else if (message instanceof Message.Transferring file && file.message() instanceof TransferMessage.Behind) {
+            return Feature.FRESH_CHECKPOINTS;
         } else if (message instanceof Message.CheckedAgain reply
                 && (reply.finding() == Finding.UNABLE || reply.finding() == Finding.LATE)) {
             // An earlier version would take this for a failure of the instance.

@@ -608,6 +608,11 @@ public final class Replica {
         }
 
         @Override
+        public boolean isSkippingLog() {
+            return checkpoints.isSkippingLog();
+        }
+
+        @Override
         public void chosen(LogEntry entry) {
             try {
                 apply(entry);

@@ -46,6 +46,7 @@ public enum Setting {
     CHECKPOINT_LOG_BYTES("checkpoint.logBytes", 64 * Size.MIB, Size.MIB, Size.TIB),
     CHECKPOINT_LOG_PERCENT("checkpoint.logPercent", 200, 0, 10_000),
     CHECKPOINT_SLOTS("checkpoint.slots", 1_000_000, 100, 1_000_000_000_000L),
+    CHECKPOINT_CATCH_UP_COMMANDS("checkpoint.catchUpCommands", 10_000, 0, 1_000_000_000),
 
     DIGEST_EVERY_SLOTS("digest.everySlots", 10_000, 100, 1_000_000_000),
 

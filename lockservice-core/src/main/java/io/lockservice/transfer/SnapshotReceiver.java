@@ -5,7 +5,7 @@ import io.lockservice.log.Chunk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a checkpoint from a peer if no peer's log goes back far enough. It requests one chunk at a time and stores
+ * Fetches a checkpoint that a peer has offered. It requests one chunk at a time and stores
  * each before it requests the next. If the sender stops responding, the transfer ends, and any peer may offer a
  * checkpoint. The chunks stored so far are kept and used if the same checkpoint is offered again.
  */

@@ -20,6 +20,9 @@ public interface TransferHost {
     /** Verifies the complete file and installs its content. The result goes to {@link SnapshotReceiver#ended}. */
     void installCheckpoint(CheckpointName name);
 
+    /** Writes a checkpoint of the current state. The result goes to {@link SnapshotDonor#covered} or {@link SnapshotDonor#refused}. */
+    void wantCheckpoint();
+
     /** Asks the next peer for the log entries that this replica lacks. */
     void askFollower();
 }

@@ -6,7 +6,14 @@ import io.lockservice.log.Chunk;
 /** Messages by which a lagging replica fetches a checkpoint. Any message may be lost, delayed, duplicated or reordered. */
 public sealed interface TransferMessage {
     /**
-     * Sender to lagging replica: the log entries that you asked for are gone, but this checkpoint covers them.
+     * Lagging replica to a follower: offer me a checkpoint if that is cheaper than the log. There is no other reply.
+     *
+     * @param chosenSlot the end of the lagging replica's chosen prefix
+     */
+    record Behind(long chosenSlot) implements TransferMessage {}
+
+    /**
+     * Sender to lagging replica: this checkpoint covers log entries that you lack. They are gone, or would cost you more.
      *
      * @param name the sender's newest checkpoint
      */

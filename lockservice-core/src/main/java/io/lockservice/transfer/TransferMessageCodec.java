@@ -16,6 +16,7 @@ public final class TransferMessageCodec {
     private static final int OFFERED = 1;
     private static final int FETCH = 2;
     private static final int FETCHED = 3;
+    private static final int BEHIND = 4;
 
     private TransferMessageCodec() {}
 
@@ -29,6 +30,8 @@ public final class TransferMessageCodec {
         } else if (message instanceof TransferMessage.Fetched fetched) {
             write(fetched.chunk().name(), out.tag(FETCHED));
             out.number(fetched.chunk().offset()).bytes(fetched.chunk().bytes());
+        } else if (message instanceof TransferMessage.Behind behind) {
+            out.tag(BEHIND).number(behind.chosenSlot());
         } else {
             throw new InvariantViolation(Check.noCaseFor(message));
         }
@@ -45,6 +48,7 @@ public final class TransferMessageCodec {
             case OFFERED -> new TransferMessage.Offered(name(in));
             case FETCH -> new TransferMessage.Fetch(name(in), count(in));
             case FETCHED -> new TransferMessage.Fetched(new Chunk(name(in), count(in), in.bytes()));
+            case BEHIND -> new TransferMessage.Behind(count(in));
             default -> throw new WireException("no transfer message has the tag " + tag);
         };
     }

@@ -92,6 +92,8 @@ public enum Feature {
     TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** A caller can read a part of a large session or lock, and list the locks that are contended. */
     PARTS(8),
+    /** A replica that lags asks for a checkpoint, which may be cheaper than the log. */
+    FRESH_CHECKPOINTS(8),
     /** The root of the znodes has no creator, and its writers can raise the revision. */
     ZNODE_ROOT(8, Feature.NO_RULES, Start.AFTER_FINISH),
     /** A word of an attribute can stand for a range of words. So an ACL of a znode can name a network. */

@@ -56,6 +56,7 @@ class MessageCodecTest {
                 new Message.Bootstrapping(new BootstrapMessage.Bootstrapped(Configurations.ofVoters(List.of(1, 2, 3)))),
                 new Message.Bootstrapping(new BootstrapMessage.Restored(-7, 500, 7_000_000_000L)),
                 new Message.Bootstrapping(new BootstrapMessage.Here("db-1.example", 7401, 7301)),
+                new Message.Transferring(new TransferMessage.Behind(7)),
                 new Message.Transferring(new TransferMessage.Offered(new CheckpointName(7, 8, -9))),
                 new Message.Transferring(new TransferMessage.Fetch(new CheckpointName(7, 8, -9), 5)),
                 new Message.Transferring(

@@ -24,6 +24,7 @@ import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.invariant.ChosenLog;
+import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.EnumSet;
@@ -102,6 +103,9 @@ final class Drawn implements Observer, ChosenLog.Reader {
                 Feature.ADDRESSES,
                 message instanceof Message.Bootstrapping found && found.message() instanceof BootstrapMessage.Here);
         use(Feature.RENUMBERING, message instanceof Message.Renumber);
+        use(
+                Feature.FRESH_CHECKPOINTS,
+                message instanceof Message.Transferring file && file.message() instanceof TransferMessage.Behind);
         use(Feature.TOLD_HEAPS, message instanceof Message.HeapSize);
         use(Feature.TOLD_READERS, message instanceof Message.Delayed);
         use(

@@ -27,6 +27,11 @@ record Guards(int firstVersion, boolean smallQuotas, boolean smallHeaps, int own
                 random.nextInt(3));
     }
 
+    /** The same guards for a cell that begins with the current version. */
+    Guards upgraded() {
+        return new Guards(Version.CURRENT, smallQuotas, smallHeaps, owners);
+    }
+
     /** The content that one replica allows in the cell. The clients' files have about 100 bytes together. */
     long contentBytes(SplittableRandom random) {
         return smallQuotas && random.nextBoolean() ? 20 + random.nextInt(100) : 1 << 30;

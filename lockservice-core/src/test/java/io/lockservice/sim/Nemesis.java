@@ -1,5 +1,6 @@
 package io.lockservice.sim;
 
+import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.sim.cluster.Scheduler.MS;
 
@@ -57,6 +58,8 @@ final class Nemesis {
         // An upgrade takes several steps.
         faults.addAll(Collections.nCopies(
                 plan.faults().contains(Plan.Fault.UPGRADE) ? faults.size() / 2 : 0, Plan.Fault.UPGRADE));
+        faults.addAll(Collections.nCopies(
+                plan.faults().contains(Plan.Fault.RETURN_LATE) ? faults.size() : 0, Plan.Fault.RETURN_LATE));
     }
 
     void start() {
@@ -163,6 +166,10 @@ final class Nemesis {
                 return;
             }
             case RESTART_WITHOUT_ONE -> restartWithout(host);
+            case RETURN_LATE -> {
+                returnLate(host);
+                return;
+            }
             case LATE_LEADER -> {
                 cluster.network().hold(host.id());
                 releaseOnceReplaced(host, 2L * Plan.LONGEST_LEASE_MS);
@@ -191,6 +198,31 @@ final class Nemesis {
         for (Host host : cluster.hosts()) {
             host.crash();
             startAgain(host);
+        }
+    }
+
+    /** No other fault happens while {@code away} is down, because the cell must go on. */
+    private void returnLate(Host away) {
+        away.crash();
+        after(plan.conditions().settings().get(PAXOS_LEASE_MS) + 300, () -> {
+            if (plan.faults().contains(Plan.Fault.RECONFIGURE) && mayReconfigure() && cluster.leader() != 0) {
+                reconfigure(cluster.host(cluster.leader()));
+            }
+        });
+        after(2_000 + random.nextLong(1_500), () -> {
+            away.start();
+            stallOnceBehind(away, 500);
+            after(1_000, this::start);
+        });
+    }
+
+    /** Gives a donor the time for its checkpoint. The short log of a run would otherwise always come first. */
+    private void stallOnceBehind(Host host, long withinMs) {
+        if (host.isRunning() && cluster.status(host.id()).leader() != 0) {
+            after(plan.conditions().settings().get(CLOCK_TICK_MS), host::stop);
+            after(400, host::goOn);
+        } else if (withinMs > 0) {
+            after(1, () -> stallOnceBehind(host, withinMs - 1));
         }
     }
 

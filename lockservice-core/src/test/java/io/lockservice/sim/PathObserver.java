@@ -3,6 +3,7 @@ package io.lockservice.sim;
 import io.lockservice.api.Reply;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
+import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
@@ -13,6 +14,7 @@ import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.Subject;
+import io.lockservice.transfer.TransferMessage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +31,15 @@ final class PathObserver implements Observer {
     private final Set<Object> forwards = new HashSet<>();
     private final Set<Long> epochs = new HashSet<>();
     private final Set<Integer> resuming = new HashSet<>();
+
+    /** The replicas whose latest offer was the answer to their request for a checkpoint. */
+    private final Set<Integer> skipping = new HashSet<>();
+
+    /** The slots at which each replica was asked for a checkpoint. */
+    private final Map<Integer, Set<Long>> askedAt = new HashMap<>();
+
+    /** The members that each replica knew after its last step. */
+    private final Map<Integer, Configuration> members = new HashMap<>();
 
     PathObserver(Marks marks) {
         this.marks = marks;
@@ -73,10 +84,52 @@ final class PathObserver implements Observer {
             mark(effect instanceof Effect.Reconfigured, "reconfigured");
             mark(effect instanceof Effect.StopReplica, "removed replica stops");
         }
+        noteSkips(host, inputs, effects);
         Subject subject = host.subject();
         if (subject != null && epochs.add(subject.status().epoch())) {
             marks.hit("epochs");
         }
+    }
+
+    private void noteSkips(Host host, List<Input> inputs, List<Effect> effects) {
+        Subject subject = host.subject();
+        if (subject == null) {
+            return;
+        }
+        Configuration before = members.put(host.id(), subject.configuration());
+        Set<Long> asked = askedAt.computeIfAbsent(host.id(), id -> new HashSet<>());
+        if (inputs.stream().anyMatch(input -> whoIsBehind(input) != 0)) {
+            asked.add(subject.status().chosenSlot());
+        }
+        for (Effect effect : effects) {
+            mark(
+                    effect instanceof Effect.TakeCheckpoint take
+                            && asked.contains(take.checkpoint().slot()),
+                    "checkpoint written for a peer");
+            if (effect instanceof Effect.Send send
+                    && send.message() instanceof Message.Transferring file
+                    && file.message() instanceof TransferMessage.Offered) {
+                if (inputs.stream().anyMatch(input -> whoIsBehind(input) == send.to())) {
+                    skipping.add(send.to());
+                } else {
+                    skipping.remove(send.to());
+                }
+            } else if (effect instanceof Effect.Happened happened
+                    && happened.replaced()
+                    && skipping.remove(host.id())) {
+                marks.hit("log skipped");
+                mark(!subject.configuration().equals(before), "change of members skipped");
+            }
+        }
+    }
+
+    /** The replica that asks for a checkpoint with this input, or 0. */
+    private static int whoIsBehind(Input input) {
+        return input instanceof Input.Received received
+                        && received.message() instanceof Message.Transferring file
+                        && file.message() instanceof TransferMessage.Behind
+                ? received.from()
+                : 0;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.lockservice.sim;
 import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
 import static io.lockservice.settings.Setting.CALLS_SURE_KEEP_ALIVES;
 import static io.lockservice.settings.Setting.CALLS_WINDOW_BYTES;
+import static io.lockservice.settings.Setting.CHECKPOINT_CATCH_UP_COMMANDS;
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_BYTES;
 import static io.lockservice.settings.Setting.CHECKPOINT_SLOTS;
 import static io.lockservice.settings.Setting.CLOCK_DRIFT_PERCENT;
@@ -102,7 +103,10 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         /** Hold up all that the leader sends, and deliver it when its successor has just been elected. */
         LATE_LEADER,
         /** Take a step of {@link Upgrades}. */
-        UPGRADE
+        UPGRADE,
+
+        /** Kill a replica for so long that a checkpoint is cheaper than the log. Change the members meanwhile, if the run does that. */
+        RETURN_LATE
     }
 
     /** Drawn after the older faults, so that older seeds keep their runs. */
@@ -211,6 +215,27 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         return new Plan(conditions.with(brief), crowd, faults, calmMs, safetyMs, guards);
     }
 
+    /** The same plan with replicas that return late, and prefer a checkpoint to a few commands. Usually the members change too. */
+    Plan skippingLog(SplittableRandom random) {
+        if (isForgetful()) {
+            return this;
+        }
+        Settings eager =
+                conditions.settings().with(CHECKPOINT_CATCH_UP_COMMANDS, 1).with(PAXOS_CHUNK_BYTES, 1_000);
+        Set<Fault> more = EnumSet.of(Fault.RETURN_LATE);
+        more.addAll(faults);
+        int spares = conditions.spares();
+        if (random.nextInt(4) > 0) {
+            more.add(Fault.RECONFIGURE);
+            spares = Math.max(1, spares);
+        }
+        Guards versions = random.nextInt(4) > 0 ? guards.upgraded() : guards;
+        if (versions.firstVersion() == Version.CURRENT) {
+            more.remove(Fault.UPGRADE);
+        }
+        return new Plan(conditions.with(eager).withSpares(spares), crowd, more, calmMs, safetyMs + 2_000, versions);
+    }
+
     /**
      * The version up to which the way back may close by itself. Corrections do not wait for the finish of an upgrade, and a replica
      * with a new disk may not know that the cell came from version 1.
@@ -245,6 +270,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         long heartbeatMs = 40 + random.nextLong(60);
         return Settings.DEFAULT
                 .with(Setting.FILES_EMPTY_KEEP_MS, 200)
+                .with(CHECKPOINT_CATCH_UP_COMMANDS, 0)
                 .with(PAXOS_LEASE_MS, leaseMs)
                 .with(PAXOS_HEARTBEAT_MS, heartbeatMs)
                 .with(PAXOS_ANNOUNCE_MS, announces ? 2 : heartbeatMs)
@@ -269,6 +295,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         Settings drawn = paxos(random, first.get(PAXOS_ANNOUNCE_MS) < first.get(PAXOS_HEARTBEAT_MS));
         Settings values = drawn.with(PAXOS_LEASE_MS, leaseMs)
                 .with(PAXOS_GATHER_MS, first.get(PAXOS_GATHER_MS))
+                .with(CHECKPOINT_CATCH_UP_COMMANDS, first.get(CHECKPOINT_CATCH_UP_COMMANDS))
                 .with(CLOCK_DRIFT_PERCENT, Math.max(drawn.get(CLOCK_DRIFT_PERCENT), first.get(CLOCK_DRIFT_PERCENT)))
                 .with(CLOCK_TICK_MS, 10 + random.nextLong(30))
                 .with(FILES_MAX_CONTENT_BYTES, oneOf(random, 16, 32, 1 << 16))

@@ -74,6 +74,9 @@ public final class Simulation {
     /** After this seed, some runs have clients that send any request, or that write faster than their watchers are told. */
     private static final long FIRST_RANDOM = 8_000_000;
 
+    /** After this seed, a replica that lags may {@linkplain Plan#skippingLog skip the log}. */
+    private static final long FIRST_SKIPPING = 9_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -94,7 +97,8 @@ public final class Simulation {
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
-        plan = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
+        Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
+        plan = Math.abs(seed) > FIRST_SKIPPING ? brief.skippingLog(forPlan) : brief;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -162,6 +166,12 @@ public final class Simulation {
      */
     public static long seed(long number) {
         long seed = FIRST_RANDOM + number;
+        return number % 2 == 0 ? -seed : seed;
+    }
+
+    /** The same for the runs in which replicas return late and {@linkplain Plan#skippingLog skip the log}. */
+    public static long skippingSeed(long number) {
+        long seed = FIRST_SKIPPING + number;
         return number % 2 == 0 ? -seed : seed;
     }
 

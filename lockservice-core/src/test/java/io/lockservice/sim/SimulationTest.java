@@ -25,6 +25,9 @@ class SimulationTest {
     private static final long SEEDS = Long.getLong("sim.seeds", 1_000);
     private static final long FIRST_SEED = Long.getLong("sim.firstSeed", 1);
 
+    /** The number of further runs, in which replicas skip the log. */
+    private static final long SKIPPING_SEEDS = Long.getLong("sim.skippingSeeds", SEEDS / 8);
+
     /** With this variable the runs must also take every rare path. That fails if {@code sim.seeds} is too small. */
     private static final boolean IS_LONG =
             !System.getenv().getOrDefault("LONG_TESTS", "").isEmpty();
@@ -46,9 +49,12 @@ class SimulationTest {
             Lives.live(Long.parseLong(seed), System.out::println);
             return;
         }
-        Marks marks = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+        Marks marks = LongStream.concat(
+                        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).map(Simulation::seed),
+                        LongStream.range(FIRST_SEED, FIRST_SEED + SKIPPING_SEEDS)
+                                .map(Simulation::skippingSeed))
                 .parallel()
-                .mapToObj(number -> live(Simulation.seed(number)))
+                .mapToObj(this::live)
                 .collect(Marks::new, Marks::addAll, Marks::addAll);
         Map<String, Long> paths = new TreeMap<>(marks.counts());
         paths.keySet().removeIf(mark -> mark.startsWith(Drawn.LACKS));
@@ -98,7 +104,7 @@ class SimulationTest {
 
     private static void everythingWasDrawn(Marks marks) {
         List<String> lacking = marks.counts().keySet().stream()
-                .filter(mark -> mark.startsWith(Drawn.LACKS) && marks.of(mark) == SEEDS)
+                .filter(mark -> mark.startsWith(Drawn.LACKS) && marks.of(mark) == SEEDS + SKIPPING_SEEDS)
                 .map(mark -> mark.substring(Drawn.LACKS.length()))
                 .toList();
         assertEquals(NEVER_DRAWN, lacking, "no run has used these; extend RandomRequests, or Drawn for a feature");
@@ -106,10 +112,14 @@ class SimulationTest {
 
     private static void everyRarePathWasTaken(Marks marks) {
         assertAll(Stream.of(Plan.Fault.values())
+                .filter(fault -> fault != Plan.Fault.RETURN_LATE)
                 .map(Plan::livesWith)
                 .map(with ->
                         () -> assertTrue(marks.of(with) * 10 >= SEEDS, "there were " + marks.of(with) + " " + with)));
         assertTrue(marks.of("history undecided") * 500 <= SEEDS, "too many histories are undecided");
+        // Only the few runs that skip the log can take these.
+        assertAll(Stream.of("log skipped", "change of members skipped", "checkpoint written for a peer")
+                .map(path -> () -> assertTrue(marks.of(path) > 0, path + " was never taken")));
         assertAll(Stream.of(
                         "restarts",
                         "crashes",

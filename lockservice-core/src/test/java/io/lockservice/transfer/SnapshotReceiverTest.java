@@ -183,6 +183,11 @@ class SnapshotReceiverTest {
         }
 
         @Override
+        public void wantCheckpoint() {
+            did.add("write a checkpoint");
+        }
+
+        @Override
         public void askFollower() {
             did.add("ask a follower");
         }

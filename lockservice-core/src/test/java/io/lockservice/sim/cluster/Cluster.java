@@ -1,5 +1,6 @@
 package io.lockservice.sim.cluster;
 
+import static io.lockservice.settings.Setting.CHECKPOINT_CATCH_UP_COMMANDS;
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_BYTES;
 import static io.lockservice.settings.Setting.CHECKPOINT_SLOTS;
 import static io.lockservice.settings.Setting.CLOCK_DRIFT_PERCENT;
@@ -93,7 +94,9 @@ public final class Cluster {
 
     /** In some cells only backups create checkpoints, as in a cell with few writes. */
     private static long slotsToCheckpoint(Conditions conditions, long seed) {
-        return conditions.harsh() && Math.floorMod(seed, 7) < 3 ? 1_000_000 : 5 + Math.floorMod(seed, 100);
+        // A replica has no choice between the log and a checkpoint if the log is gone.
+        int ofSeven = conditions.settings().get(CHECKPOINT_CATCH_UP_COMMANDS) == 1 ? 6 : 3;
+        return conditions.harsh() && Math.floorMod(seed, 7) < ofSeven ? 1_000_000 : 5 + Math.floorMod(seed, 100);
     }
 
     /** A cluster of production replicas without faults, all started. */

@@ -319,8 +319,8 @@ final class Mutants {
             new Mutant(
                     "the log is dropped before the checkpoint is verified",
                     "replica/CheckpointDuties",
-                    "            policy.started(nowNanos);",
-                    "            policy.started(nowNanos); outbox.add(new Effect.DropLog(paxos.chosenSlot()));"),
+                    "            staying = policy.started(nowNanos);",
+                    "            staying = policy.started(nowNanos); outbox.add(new Effect.DropLog(paxos.chosenSlot()));"),
             new Mutant(
                     "the log is dropped up to the newest checkpoint",
                     "checkpoint/CheckpointPolicy",
@@ -341,6 +341,16 @@ final class Mutants {
                     "paxos/Learner",
                     "if (restoredSlot > installedSlot) {",
                     "if (restoredSlot < 0) {"),
+            new Mutant(
+                    "a replica waits for a checkpoint that nobody offers",
+                    "replica/CheckpointDuties",
+                    "        return transfer.isUnderWay();",
+                    "        return transfer.isUnderWay() || requests.hasAsked();"),
+            new Mutant(
+                    "a replica that skips the log keeps its old members",
+                    "paxos/Learner",
+                    "        reconfigured(slot, configuration);\n",
+                    ""),
             // Membership
             new Mutant(
                     "a learner's vote counts",
