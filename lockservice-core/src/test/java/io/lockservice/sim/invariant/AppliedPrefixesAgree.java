@@ -1,17 +1,19 @@
 package io.lockservice.sim.invariant;
 
+import io.lockservice.log.Member;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
+import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.cluster.Subject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Replicas that have applied the same slots have the same state. Revision and epoch are compared at every slot seen.
+ * Replicas that have applied the same slots have the same state. Revision, epoch and members are compared at every slot seen.
  * The digest is compared only at some, because computing it takes longer than the rest of a run.
  */
 public final class AppliedPrefixesAgree implements Observer {
@@ -55,7 +57,11 @@ public final class AppliedPrefixesAgree implements Observer {
                 host.id(),
                 slot);
         long digest = slot % DIGEST_EVERY == 0 ? subject.digest() : 0;
-        State state = new State(digest, status.revision(), status.epoch());
+        // Before the first slot, a replica knows only the members in its file.
+        List<Member> members = slot > 0 && subject instanceof ProductionReplica
+                ? subject.configuration().members()
+                : List.of();
+        State state = new State(digest, status.revision(), status.epoch(), members);
         State before = states.putIfAbsent(slot, state);
         Violation.unless(
                 before == null || before.equals(state),
@@ -67,5 +73,5 @@ public final class AppliedPrefixesAgree implements Observer {
                 before);
     }
 
-    private record State(long digest, long revision, long epoch) {}
+    private record State(long digest, long revision, long epoch, List<Member> members) {}
 }

@@ -344,8 +344,9 @@ final class Mutants {
             new Mutant(
                     "a replica waits for a checkpoint that nobody offers",
                     "replica/CheckpointDuties",
-                    "        return transfer.isUnderWay();",
-                    "        return transfer.isUnderWay() || requests.hasAsked();"),
+                    "isUnderWay();\n    }\n\n    /** Whether it does so because the log would cost more. */\n"
+                            + "    boolean isSkippingLog() {\n        return transfer.isUnderWay() &&",
+                    "isUnderWay() || isSkippingLog(); } boolean isSkippingLog() { return"),
             new Mutant(
                     "a replica that skips the log keeps its old members",
                     "paxos/Learner",
