@@ -324,7 +324,7 @@ final class Mutants {
             new Mutant(
                     "the log is dropped up to the newest checkpoint",
                     "checkpoint/CheckpointPolicy",
-                    "return kept.size() < KEPT ? 0 : kept.getFirst().slot();",
+                    "return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT ? 0 : kept.get(0).slot();",
                     "return takenSlot;"),
             new Mutant(
                     "a transfer is resumed from another checkpoint",
