@@ -227,7 +227,7 @@ class ConsoleHistoryTest {
         browser.await("Restore");
 
         open("lost");
-        browser.click("//input[@type='checkbox']");
+        browser.toggle("//input[@type='checkbox']");
         awaitCount(".changes li", 1);
         browser.await("deleted deep/er/file");
         browser.button("Restore");
@@ -269,7 +269,7 @@ class ConsoleHistoryTest {
         browser.await("The rule is set.");
         awaitCount("dialog", 0);
         browser.button("Set the rule");
-        browser.click("//dialog//input[@type='checkbox']");
+        browser.toggle("//dialog//input[@type='checkbox']");
         browser.type("Reason", "as before" + Browser.ENTER);
         browser.await("By the rule of /ls/test/config, each file keeps 20");
 

@@ -477,7 +477,7 @@ class ConsoleNamesTest {
         browser.checkAndSave("acls");
         browser.fill("Read", "");
         browser.fill("Write", "shop-team");
-        browser.click("//input[@type='checkbox']");
+        browser.toggle("//input[@type='checkbox']");
         cell.send("PUT", "/v1/acls/ls/test/teams/shop", "{\"change\":\"shop-team\"}");
         browser.type("Reason", "für den Shop" + Browser.ENTER);
         browser.await("the ACLs have changed to read: no ACL; write: no ACL; change: shop-team");

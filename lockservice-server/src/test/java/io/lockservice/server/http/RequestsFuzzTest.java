@@ -359,6 +359,7 @@ class RequestsFuzzTest {
             two = new StateMachine(HttpApiFixture.CELL, 1_000);
             calls = 0;
             apply(new Command.StartEpoch(1, 5));
+            apply(new Command.SetTime(1_000));
             Name held = Name.root(HttpApiFixture.CELL).child("held");
             write(ClientCall.of(new Request.OpenSession("s1", "one", 5_000, Map.of(), false)));
             write(new ClientCall(

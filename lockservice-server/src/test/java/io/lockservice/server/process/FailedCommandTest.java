@@ -161,8 +161,8 @@ final class FailedCommandTest {
     private Path plantFault() throws IOException {
         String sound =
                 Files.readString(Path.of("../lockservice-core/src/main/java/io/lockservice/cell/StateMachine.java"));
-        String faulty = sound.replace("state.finish(change);", """
-                state.finish(change);
+        String faulty = sound.replace("events.add(applied.events());", """
+                events.add(applied.events());
                 if (stat(root().child(command instanceof Command.ExpireSessions ? "trap" : "poison")) != null) {
                     throw new AssertionError("planted");
                 }
