@@ -53,8 +53,7 @@ final class HistoryReads {
         boolean isTree = (node != null && node.isDirectory())
                 || !history.versions().namesBelow(top).isEmpty();
         if (node == null && own.isEmpty() && !isTree) {
-            return new Reply.Failed(new Problem(
-                    ProblemCode.NO_SUCH_NODE, "there is no node '" + top + "', and it has no history; check the name"));
+            return new Reply.Failed(unknownName(top));
         }
         List<FileVersion> found = new ArrayList<>();
         EventPosition reached = Objects.requireNonNullElse(request.after(), EventPosition.after(Long.MAX_VALUE));
@@ -198,5 +197,11 @@ final class HistoryReads {
                     "it was dropped or erased, or is from before the history began; lockctl history lists the versions that are kept";
         }
         return new Problem(ProblemCode.VERSION_GONE, "the cell does not have that version of '" + name + "': " + why);
+    }
+
+    /** The refusal for a name that has no node, no versions and nothing below it. */
+    static Problem unknownName(Name name) {
+        return new Problem(
+                ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "', and it has no history; check the name");
     }
 }

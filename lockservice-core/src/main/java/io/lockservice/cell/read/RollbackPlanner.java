@@ -98,8 +98,7 @@ final class RollbackPlanner {
         Node node = state.namespace().find(top);
         Version then = history.at(top, request.to());
         if (node == null && !hasNamesBelow && history.versions().of(top).isEmpty()) {
-            return new Problem(
-                    ProblemCode.NO_SUCH_NODE, "there is no node '" + top + "', and it has no history; check the name");
+            return HistoryReads.unknownName(top);
         } else if (!hasNamesBelow
                 && (node == null || (!node.isDirectory() && node.childCount() == 0))
                 && (then == null || then.kind() != NodeKind.DIRECTORY)) {

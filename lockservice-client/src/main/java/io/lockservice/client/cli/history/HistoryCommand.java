@@ -164,7 +164,7 @@ public final class HistoryCommand extends PastCommand {
             }
         }
 
-        /** A number without a unit may be meant as days, and what the cell drops after so many seconds is lost. */
+        /** The unit is required. A user may mean days by a bare number, and dropped versions never come back. */
         private long keepMs() {
             long ms = duration == null ? 0 : Durations.withUnitsMs(duration.strip());
             if (duration != null && ms <= 0) {
