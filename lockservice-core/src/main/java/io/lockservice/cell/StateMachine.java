@@ -692,7 +692,9 @@ public final class StateMachine {
         }
         Namespace nodes = machine.state.namespace();
         if (provedDigest != null && machine.level().oldest() == Version.CURRENT) {
-            nodes.endLoad(provedDigest - (machine.digest() - nodes.sum()));
+            // The digest is a sum, so the nodes have what the other tables leave of it.
+            long ofOtherTables = machine.digest() - nodes.sum();
+            nodes.endLoad(provedDigest - ofOtherTables);
         } else {
             nodes.endLoad(nodes.checkedSum());
         }

@@ -87,8 +87,6 @@ public final class CheckpointPolicy {
     /** Whether it is unknown how much log has come since the last regular checkpoint. The next one is then regular. */
     private boolean isCountLost;
 
-    private boolean isEarly;
-
     private KeptCheckpoints staying = KeptCheckpoints.TWO;
 
     /** The commands since the newest checkpoint started. {@link #commands} counts from the newest regular one. */
@@ -281,7 +279,7 @@ public final class CheckpointPolicy {
      */
     public KeptCheckpoints started(long nowNanos) {
         Check.that(underWaySlot == 0, "one checkpoint at a time");
-        isEarly = !wanted && !isCountLost && !isRegularDue(nowNanos);
+        boolean isEarly = !wanted && !isCountLost && !isRegularDue(nowNanos);
         staying = new KeptCheckpoints(earlySlot, isEarly ? KEPT + 1 : KEPT);
         recentCommands = 0;
         underWaySlot = appliedSlot;
@@ -316,6 +314,7 @@ public final class CheckpointPolicy {
         keep(name, staying.count());
         underWaySlot = 0;
         awaited = false;
+        boolean isEarly = staying.count() > KEPT;
         earlySlot = isEarly ? name.slot() : 0;
         if (!isEarly) {
             bytes -= bytesAtStart;

@@ -78,17 +78,23 @@ final class CheckpointDuties implements TransferHost {
         this.outbox = outbox;
         snapshotConfiguration = settings.configuration();
         policy = new CheckpointPolicy(settings.values(), recovered.kept(), random);
-        policy.stateTakes(state.heapBytes());
         sender = new SnapshotSender(this, settings.values().getInt(PAXOS_CHUNK_BYTES), policy.newest());
         transfer = new SnapshotReceiver(this, settings.values().get(PAXOS_RETRANSMIT_MS));
         donor = new SnapshotDonor(this, settings.values().get(CHECKPOINT_CATCH_UP_COMMANDS));
         requests = new SnapshotRequests(this, settings.values().get(PAXOS_RETRANSMIT_MS));
+        noteSize();
+    }
+
+    private void noteSize() {
+        long heapBytes = state.heapBytes();
+        policy.stateTakes(heapBytes);
+        donor.stateTakes(heapBytes);
     }
 
     /** An entry was applied. */
     void applied(LogEntry entry) {
         policy.applied(entry);
-        donor.applied(entry, state.heapBytes());
+        donor.applied(entry);
     }
 
     /** A command was applied. */
@@ -140,7 +146,7 @@ final class CheckpointDuties implements TransferHost {
      */
     void advance(long nanos) {
         nowNanos = nanos;
-        policy.stateTakes(state.heapBytes());
+        noteSize();
         policy.catchingUp(!paxos.isCaughtUp());
         if (policy.isDue(nowNanos)) {
             staying = policy.started(nowNanos);

@@ -45,9 +45,13 @@ public final class SnapshotDonor {
         this.leastBytes = leastCommands * COMMAND_BYTES;
     }
 
-    /** An entry is applied to a state that takes {@code heapBytes}. */
-    public void applied(LogEntry entry, long heapBytes) {
+    /** Sets how much of the heap the state takes now. */
+    public void stateTakes(long heapBytes) {
         stateBytes = heapBytes;
+    }
+
+    /** An entry was applied. */
+    public void applied(LogEntry entry) {
         if (marks.isEmpty() || logBytes - markedBytes >= transferBytes() / MARKS_IN_A_STATE) {
             markedBytes = logBytes;
             marks.put(entry.slot() - 1, logBytes);
