@@ -1,6 +1,6 @@
 // The frame around all pages: where the user is, who the user is, and whether the cell can be reached.
 
-import {html, render, useEffect, useRef, useState} from './htm.js';
+import {html, render, useEffect, useLayoutEffect, useRef, useState} from './htm.js';
 import {Refusal, getCell, getRaw, login} from './api.js';
 import {discardAll, unsaved} from './drafts.js';
 import {findings} from './health.js';
@@ -54,7 +54,8 @@ function place() {
 
 function usePlace() {
     const [here, setHere] = useState(place);
-    useEffect(() => {
+    // An ordinary effect runs only after the next frame, and would miss a move before that.
+    useLayoutEffect(() => {
         const moved = () => setHere(place());
         addEventListener('hashchange', moved);
         return () => removeEventListener('hashchange', moved);
