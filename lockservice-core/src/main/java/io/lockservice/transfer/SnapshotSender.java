@@ -48,12 +48,13 @@ public final class SnapshotSender {
         host.readChunk(peer, fetch.name(), fetch.offset(), chunkBytes);
     }
 
-    /** The result of {@link TransferHost#readChunk}. The chunk is empty if that checkpoint no longer exists. */
+    /** The result of {@link TransferHost#readChunk}. The chunk is empty if that checkpoint is gone or cannot be read. */
     public void chunkRead(int peer, Chunk chunk) {
         reading.remove(peer);
         if (chunk.bytes().length > 0) {
             host.send(peer, new TransferMessage.Fetched(chunk));
-        } else {
+        } else if (!chunk.name().equals(newest)) {
+            // An offer of the same unreadable file would keep the peer from ever giving up and asking elsewhere.
             offer(peer, 0);
         }
     }
