@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * before the limit, so that the replicas of a cell do not all do it at once. Only one checkpoint is in progress at a
  * time.
  *
- * <p>The log is kept since the older of two <em>regular</em> checkpoints. An <em>early</em> one only shortens the next start. It stays beside
- * those two until the next checkpoint, so it does not shorten the log from which an operator can get an earlier state back.
+ * <p>The log is kept since the older of two <em>regular</em> checkpoints. An <em>early</em> one shortens the next start, or is for a peer. It
+ * stays beside those two until the next checkpoint, so it does not shorten the log from which an operator can get an earlier state back.
  */
 public final class CheckpointPolicy {
     /** Pause after a checkpoint that failed, and between checkpoints while the disk is nearly full. */
@@ -114,6 +114,9 @@ public final class CheckpointPolicy {
     /** Whether somebody waits for a checkpoint that has not started yet. */
     private boolean wanted;
 
+    /** Whether only peers want it, so that an early one is enough. */
+    private boolean isForPeers;
+
     /** Whether somebody waits for the current checkpoint. */
     private boolean awaited;
 
@@ -195,7 +198,15 @@ public final class CheckpointPolicy {
             awaited = true;
         } else {
             wanted = true;
+            isForPeers = false;
         }
+    }
+
+    /** Same as {@link #want}, for a peer that lags. That is no reason to shorten the log, so the checkpoint may be an early one. */
+    public void wantForPeer(long nowNanos) {
+        boolean isAlone = !wanted || isForPeers;
+        want(nowNanos);
+        isForPeers = isAlone;
     }
 
     /**
@@ -241,12 +252,17 @@ public final class CheckpointPolicy {
                 || (cramped && nowNanos - RETRY_NANOS >= startedNanos);
     }
 
+    /** Whether this replica can afford an early checkpoint now. */
+    public boolean allowsEarly() {
+        // An operator who stops a replica to copy its log must not lose a part of it to a checkpoint that would be a
+        // regular one.
+        boolean harmsStop = isStopping && (isCountLost || stateBytes > MOST_BYTES_AT_STOP);
+        return !catchingUp && !cramped && hasSpareRoom && !harmsStop;
+    }
+
     private boolean isEarlyDue() {
-        if (catchingUp || cramped || !hasSpareRoom || (isStopping && stateBytes > MOST_BYTES_AT_STOP)) {
-            return false;
-        }
         boolean hasTime = isStopping || (isResting && commandsInSecond < RESTING_COMMANDS);
-        return recentCommands >= mostCommands() * share / (hasTime ? RESTING_SHARE : EARLY_SHARE);
+        return allowsEarly() && recentCommands >= mostCommands() * share / (hasTime ? RESTING_SHARE : EARLY_SHARE);
     }
 
     private long regularSlot() {
@@ -279,7 +295,7 @@ public final class CheckpointPolicy {
      */
     public KeptCheckpoints started(long nowNanos) {
         Check.that(underWaySlot == 0, "one checkpoint at a time");
-        boolean isEarly = !wanted && !isCountLost && !isRegularDue(nowNanos);
+        boolean isEarly = (wanted ? isForPeers : !isCountLost) && !isRegularDue(nowNanos);
         staying = new KeptCheckpoints(earlySlot, isEarly ? KEPT + 1 : KEPT);
         recentCommands = 0;
         underWaySlot = appliedSlot;

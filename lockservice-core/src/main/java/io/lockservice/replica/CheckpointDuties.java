@@ -245,7 +245,7 @@ final class CheckpointDuties implements TransferHost {
         } else if (message instanceof TransferMessage.Fetched fetched) {
             transfer.fetched(fetched.chunk(), nanos);
         } else if (message instanceof TransferMessage.Behind behind) {
-            donor.behind(from, behind.chosenSlot(), policy.newest(), hasRoom && paxos.isCaughtUp(), nanos);
+            donor.behind(from, behind.chosenSlot(), policy.newest(), hasRoom && policy.allowsEarly(), nanos);
         } else if (message instanceof TransferMessage.Offered offered) {
             if (!leadership.isLeading()) {
                 transfer.offered(from, offered.name(), from == leadership.leader(), paxos.chosenSlot(), nanos);
@@ -350,7 +350,7 @@ final class CheckpointDuties implements TransferHost {
 
     @Override
     public void wantCheckpoint() {
-        policy.want(nowNanos);
+        policy.wantForPeer(nowNanos);
     }
 
     @Override

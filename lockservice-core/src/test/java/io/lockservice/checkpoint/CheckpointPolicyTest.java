@@ -145,6 +145,32 @@ class CheckpointPolicyTest {
     }
 
     @Test
+    void aStopNeverShortensTheLogAheadOfTime() {
+        CheckpointPolicy any = new CheckpointPolicy(
+                settings(1 << 30, 1_000_000), List.of(name(1), name(2), name(3)), new SplittableRandom(1));
+        any.applied(commands(4, 10_000));
+        any.stopping();
+        assertFalse(any.isDue(0));
+    }
+
+    @Test
+    void aCheckpointForPeersIsAnEarlyOneUnlessABackupWantsItToo() {
+        CheckpointPolicy any = new CheckpointPolicy(
+                settings(1 << 30, 1_000_000), List.of(name(1), name(2), name(3)), new SplittableRandom(1));
+        any.applied(commands(4, 1));
+        any.wantForPeer(0);
+        assertTrue(any.isDue(0));
+        assertEquals(new KeptCheckpoints(3, 3), any.started(0));
+        any.taken(name(4));
+        assertEquals(1, any.droppableSlot());
+
+        any.applied(commands(5, 1));
+        any.want(0);
+        any.wantForPeer(0);
+        assertEquals(new KeptCheckpoints(4, 2), any.started(0));
+    }
+
+    @Test
     void aFewCommandsThatTellManySessionsMakeACheckpointDue() {
         CheckpointPolicy any = new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(), new SplittableRandom(1));
         any.applied(commands(1, 400));

@@ -104,6 +104,42 @@ class FarBehindTest {
     }
 
     @Test
+    void theLogGoesOnIfTheDonorCannotReadItsCheckpoint() {
+        miss(4 * MANY);
+        donor.give(new Input.CheckpointWanted());
+        cell.runUntil(() -> !donor.disk().checkpointSlots().isEmpty());
+        donor.disk().damageNewestCheckpoint();
+        returnAndCatchUp();
+
+        assertFalse(hasSkipped());
+    }
+
+    @Test
+    void theDonorKeepsItsLogAndItsRegularCheckpoints() {
+        for (int count = 1; count <= 2; count++) {
+            write(1);
+            donor.give(new Input.CheckpointWanted());
+            cell.run(100);
+        }
+        List<Long> regular = donor.disk().checkpointSlots();
+        miss(4 * MANY);
+        returnAndCatchUp();
+
+        assertTrue(hasSkipped());
+        assertEquals(regular, donor.disk().checkpointSlots().subList(0, 2));
+        assertTrue(donor.disk().journal().stream()
+                .anyMatch(record -> record instanceof LogRecord.Accepted accepted
+                        && accepted.entry().slot() == regular.get(0) + 1));
+    }
+
+    @Test
+    void aDonorWithoutSpareRoomWritesNothing() {
+        donor.give(new Input.SpareRoomChanged(false));
+        miss(MANY);
+        expectTheLogOnly();
+    }
+
+    @Test
     void aReplicaThatFallsBehindAgainAtOnceUsesTheLog() {
         miss(MANY);
         returnAndCatchUp();
@@ -120,9 +156,11 @@ class FarBehindTest {
     void aDonorPausesBetweenCheckpointsForPeers() {
         miss(MANY);
         returnAndCatchUp();
+        List<Long> first = donor.disk().checkpointSlots();
         miss(2 * MANY);
         returnAndCatchUp();
-        assertEquals(1, donor.disk().checkpointSlots().size());
+        assertEquals(1, first.size());
+        assertEquals(first, donor.disk().checkpointSlots());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.lockservice.replica.scripted;
 import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
@@ -25,11 +26,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of one {@link ScriptedReplica}, with the two newest checkpoints and a journal. As in the real journal, only
+ * The disk of one {@link ScriptedReplica}, with its checkpoints and a journal. As in the real journal, only
  * synced records can be read.
  */
 public final class ScriptedDisk {
-    private static final int KEPT = 2;
 
     private final Consumer<Input> answer;
     private final List<LogRecord> journal = new ArrayList<>();
@@ -142,7 +142,7 @@ public final class ScriptedDisk {
         } else if (effect instanceof Effect.DropLog drop) {
             journal.removeIf(record -> isDroppable(record, drop.throughSlot()));
         } else if (effect instanceof Effect.TakeCheckpoint take) {
-            answer.accept(new Input.CheckpointTaken(keep(write(take.checkpoint()))));
+            answer.accept(new Input.CheckpointTaken(keep(write(take.checkpoint()), take.kept())));
         } else if (effect instanceof Effect.HurryCheckpoint hurry) {
             hurries.add(hurry.percent());
         } else if (effect instanceof Effect.ReadChunk read) {
@@ -155,7 +155,7 @@ public final class ScriptedDisk {
         } else if (effect instanceof Effect.InstallCheckpoint install) {
             Chunk whole = restored != null && restored.name().equals(install.name()) ? restored : incoming;
             if (whole != null) {
-                keep(whole);
+                keep(whole, KeptCheckpoints.TWO);
                 answer.accept(new Input.CheckpointInstalled(install.name(), read(whole, maxContentBytes)));
             }
         }
@@ -186,9 +186,10 @@ public final class ScriptedDisk {
         return entries;
     }
 
-    private CheckpointName keep(Chunk file) {
+    private CheckpointName keep(Chunk file, KeptCheckpoints kept) {
+        checkpoints.remove(kept.replacedSlot());
         checkpoints.put(file.name().slot(), file);
-        while (checkpoints.size() > KEPT) {
+        while (checkpoints.size() > kept.count()) {
             checkpoints.pollFirstEntry();
         }
         return file.name();
