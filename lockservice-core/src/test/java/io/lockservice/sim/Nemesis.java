@@ -59,6 +59,8 @@ final class Nemesis {
         faults.addAll(Collections.nCopies(
                 plan.faults().contains(Plan.Fault.UPGRADE) ? faults.size() / 2 : 0, Plan.Fault.UPGRADE));
         faults.addAll(Collections.nCopies(
+                plan.faults().contains(Plan.Fault.STOP_IN_ORDER) ? faults.size() : 0, Plan.Fault.STOP_IN_ORDER));
+        faults.addAll(Collections.nCopies(
                 plan.faults().contains(Plan.Fault.RETURN_LATE) ? faults.size() : 0, Plan.Fault.RETURN_LATE));
     }
 
@@ -170,6 +172,7 @@ final class Nemesis {
                 returnLate(host);
                 return;
             }
+            case STOP_IN_ORDER -> stopInOrder(host);
             case LATE_LEADER -> {
                 cluster.network().hold(host.id());
                 releaseOnceReplaced(host, 2L * Plan.LONGEST_LEASE_MS);
@@ -199,6 +202,19 @@ final class Nemesis {
             host.crash();
             startAgain(host);
         }
+    }
+
+    /** The disk has no spare room for a while, so that the stop finds commands that no checkpoint has. */
+    private void stopInOrder(Host host) {
+        host.offer(new Input.SpareRoomChanged(false));
+        later(1_000, () -> {
+            host.offer(new Input.SpareRoomChanged(random.nextInt(4) > 0));
+            host.offer(new Input.Stopping());
+            later(600, () -> {
+                host.crash();
+                startAgain(host);
+            });
+        });
     }
 
     /** No other fault happens while {@code away} is down, because the cell must go on. */

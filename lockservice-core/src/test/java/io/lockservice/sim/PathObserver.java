@@ -3,6 +3,7 @@ package io.lockservice.sim;
 import io.lockservice.api.Reply;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Value;
@@ -31,6 +32,7 @@ final class PathObserver implements Observer {
     private final Set<Object> forwards = new HashSet<>();
     private final Set<Long> epochs = new HashSet<>();
     private final Set<Integer> resuming = new HashSet<>();
+    private final Set<Integer> stopping = new HashSet<>();
 
     /** The replicas whose latest offer was the answer to their request for a checkpoint. */
     private final Set<Integer> skipping = new HashSet<>();
@@ -55,6 +57,7 @@ final class PathObserver implements Observer {
     public void crashed(Host host) {
         marks.hit("crashes");
         resuming.remove(host.id());
+        stopping.remove(host.id());
     }
 
     @Override
@@ -65,6 +68,9 @@ final class PathObserver implements Observer {
             mark(input instanceof Input.CheckpointRefused, "checkpoint refused");
             mark(input instanceof Input.CheckpointInstalled, "checkpoint from a peer");
             mark(input instanceof Input.TransferFailed, "transfer failed");
+            if (input instanceof Input.Stopping) {
+                stopping.add(host.id());
+            }
             if (input instanceof Input.DiskRoomChanged changed) {
                 marks.hit("room on a disk " + changed.room());
             }
@@ -78,6 +84,10 @@ final class PathObserver implements Observer {
             }
             if (effect instanceof Effect.Respond respond && respond.answer().reply() instanceof Reply.Failed failed) {
                 mark(failed.problem().detail().contains("more sessions"), "session refused for load");
+            }
+            if (effect instanceof Effect.TakeCheckpoint take && take.kept().count() > KeptCheckpoints.TWO.count()) {
+                mark(take.kept().replacedSlot() != 0, "early checkpoint replaced");
+                mark(stopping.contains(host.id()), "checkpoint at a stop");
             }
             mark(effect instanceof Effect.StoreChunk, "chunk of a checkpoint");
             mark(effect instanceof Effect.DropLog, "log dropped");

@@ -106,7 +106,10 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         UPGRADE,
 
         /** Kill a replica for so long that a checkpoint is cheaper than the log. Change the members meanwhile, if the run does that. */
-        RETURN_LATE
+        RETURN_LATE,
+
+        /** Stop a replica in an orderly way, perhaps without room for a last checkpoint. Only such runs have early ones that no peer wants. */
+        STOP_IN_ORDER
     }
 
     /** Drawn after the older faults, so that older seeds keep their runs. */
@@ -216,7 +219,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
     }
 
     /** The same plan with replicas that return late, and prefer a checkpoint to a few commands. Usually the members change too. */
-    Plan skippingLog(SplittableRandom random) {
+    Plan skippingLog(SplittableRandom random, boolean stopsInOrder) {
         if (isForgetful()) {
             return this;
         }
@@ -224,6 +227,9 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
                 conditions.settings().with(CHECKPOINT_CATCH_UP_COMMANDS, 1).with(PAXOS_CHUNK_BYTES, 1_000);
         Set<Fault> more = EnumSet.of(Fault.RETURN_LATE);
         more.addAll(faults);
+        if (stopsInOrder) {
+            more.add(Fault.STOP_IN_ORDER);
+        }
         int spares = conditions.spares();
         if (random.nextInt(4) > 0) {
             more.add(Fault.RECONFIGURE);

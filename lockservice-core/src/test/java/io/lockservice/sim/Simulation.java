@@ -98,7 +98,7 @@ public final class Simulation {
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
-        plan = Math.abs(seed) > FIRST_SKIPPING ? brief.skippingLog(forPlan) : brief;
+        plan = Math.abs(seed) > FIRST_SKIPPING ? brief.skippingLog(forPlan, Math.abs(seed) % 4 >= 2) : brief;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -185,6 +185,7 @@ public final class Simulation {
         try {
             Simulation simulation = new Simulation(seed, trace);
             Memory.shorten(simulation.plan.isForgetful());
+            Memory.limitCommands(simulation.plan.faults().contains(Plan.Fault.STOP_IN_ORDER));
             simulation.live();
             return simulation.marks;
         } catch (Violation violation) {

@@ -112,13 +112,18 @@ class SimulationTest {
 
     private static void everyRarePathWasTaken(Marks marks) {
         assertAll(Stream.of(Plan.Fault.values())
-                .filter(fault -> fault != Plan.Fault.RETURN_LATE)
+                .filter(fault -> fault != Plan.Fault.RETURN_LATE && fault != Plan.Fault.STOP_IN_ORDER)
                 .map(Plan::livesWith)
                 .map(with ->
                         () -> assertTrue(marks.of(with) * 10 >= SEEDS, "there were " + marks.of(with) + " " + with)));
         assertTrue(marks.of("history undecided") * 500 <= SEEDS, "too many histories are undecided");
         // Only the few runs that skip the log can take these.
-        assertAll(Stream.of("log skipped", "change of members skipped", "checkpoint written for a peer")
+        assertAll(Stream.of(
+                        "log skipped",
+                        "change of members skipped",
+                        "checkpoint written for a peer",
+                        "early checkpoint replaced",
+                        "checkpoint at a stop")
                 .map(path -> () -> assertTrue(marks.of(path) > 0, path + " was never taken")));
         assertAll(Stream.of(
                         "restarts",

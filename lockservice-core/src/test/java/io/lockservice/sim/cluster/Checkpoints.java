@@ -2,6 +2,7 @@ package io.lockservice.sim.cluster;
 
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
+import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
@@ -17,13 +18,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The checkpoints on one simulated disk, encoded by the production code. They are written while the replica keeps
- * running and become visible when complete; the newest two are kept. A crash loses the checkpoint that is being
+ * running and become visible when complete; the replica says which are kept. A crash loses the checkpoint that is being
  * written. If one is being fetched from a peer, a crash keeps a random prefix of it.
  */
 public final class Checkpoints {
@@ -52,6 +54,10 @@ public final class Checkpoints {
     private final BooleanSupplier isFull;
     private final List<File> files = new ArrayList<>();
     private final Map<CheckpointName, File> read = new HashMap<>();
+
+    /** The slots of all regular checkpoints that this disk has had. */
+    private final TreeSet<Long> regular = new TreeSet<>();
+
     private @Nullable CheckpointName fetching;
     private byte[] fetched = {};
     private long installedSlot;
@@ -64,14 +70,32 @@ public final class Checkpoints {
         this.isFull = isFull;
     }
 
-    /** Returns the checkpoints that a new process finds. Sometimes the newest of two is unreadable. */
+    /** Returns the checkpoints that a new process finds. Sometimes the newest of several is unreadable. */
     List<File> open() {
         boolean isAPeers =
                 !files.isEmpty() && files.get(files.size() - 1).name().slot() == installedSlot;
         if (files.size() > 1 && random.nextInt(isAPeers ? ONE_OF_A_PEER_UNREADABLE_IN : ONE_UNREADABLE_IN) == 0) {
             loseNewest();
         }
+        if (files.size() <= KeptCheckpoints.TWO.count()) {
+            // Only its place as the third tells a new process that a checkpoint is an early one.
+            noteAllAsRegular();
+        }
         return List.copyOf(files);
+    }
+
+    private void noteAllAsRegular() {
+        files.forEach(each -> regular.add(each.name().slot()));
+    }
+
+    /** Checks that the log after the older regular checkpoint stays if that up to {@code slot} is dropped. */
+    void expectDroppable(long slot) {
+        Violation.unless(
+                regular.tailSet(slot, true).size() >= KeptCheckpoints.TWO.count(),
+                Checkpoints.class,
+                "the log is dropped up to slot %d, and the regular checkpoints have the slots %s",
+                slot,
+                regular);
     }
 
     /** Makes the newest checkpoint unreadable. */
@@ -89,13 +113,15 @@ public final class Checkpoints {
 
     void wipe() {
         files.clear();
+        regular.clear();
         fetching = null;
         fetched = new byte[0];
         installedSlot = 0;
     }
 
     /** Writes {@code checkpoint}, then calls {@code done} or {@code refused}, unless the process has ended by then. */
-    void take(String cell, Checkpoint checkpoint, Consumer<CheckpointName> done, Runnable refused) {
+    void take(
+            String cell, Checkpoint checkpoint, KeptCheckpoints kept, Consumer<CheckpointName> done, Runnable refused) {
         later(SLOWEST_NANOS, () -> {
             if (random.nextInt(ONE_REFUSED_IN) == 0 || isFull.getAsBoolean()) {
                 refused.run();
@@ -107,18 +133,22 @@ public final class Checkpoints {
             byte[] bytes = out.toBytes();
             taken++;
             CheckpointName name = new CheckpointName(checkpoint.slot(), bytes.length, Hash64.fnv1a(bytes));
-            done.accept(add(new File(new Chunk(name, 0, bytes))));
+            add(new File(new Chunk(name, 0, bytes)), kept);
+            if (kept.count() == KeptCheckpoints.TWO.count()) {
+                regular.add(name.slot());
+            }
+            done.accept(name);
         });
     }
 
-    private CheckpointName add(File file) {
+    private void add(File file, KeptCheckpoints kept) {
+        files.removeIf(each -> each.name().slot() == kept.replacedSlot());
         files.removeIf(each -> each.name().slot() == file.name().slot());
         files.add(file);
         files.sort(Comparator.comparingLong(each -> each.name().slot()));
-        while (files.size() > 2) {
+        while (files.size() > kept.count()) {
             files.remove(0);
         }
-        return file.name();
     }
 
     /**
@@ -178,7 +208,8 @@ public final class Checkpoints {
             fetching = null;
             fetched = new byte[0];
             installedSlot = Math.max(installedSlot, name.slot());
-            add(file);
+            add(file, KeptCheckpoints.TWO);
+            noteAllAsRegular();
             done.accept(read(file, cell, maxContentBytes));
         });
     }

@@ -470,12 +470,14 @@ public final class Host {
                     .take(
                             settings.cell(),
                             take.checkpoint(),
+                            take.kept(),
                             name -> offer(new Input.CheckpointTaken(name)),
                             () -> offer(new Input.CheckpointRefused(
                                     take.checkpoint().slot(), "the disk is full")));
         } else if (effect instanceof Effect.StopReplica) {
             around.scheduler.after(0, this::crash);
         } else if (effect instanceof Effect.DropLog drop) {
+            disk.checkpoints().expectDroppable(drop.throughSlot());
             disk.drop(drop.throughSlot());
         } else {
             transfer(effect);

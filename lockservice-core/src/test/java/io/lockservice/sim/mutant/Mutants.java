@@ -327,6 +327,11 @@ final class Mutants {
                     "return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT ? 0 : kept.get(0).slot();",
                     "return takenSlot;"),
             new Mutant(
+                    "an early checkpoint takes the place of a regular one",
+                    "checkpoint/CheckpointPolicy",
+                    "new KeptCheckpoints(earlySlot,",
+                    "new KeptCheckpoints(0,"),
+            new Mutant(
                     "a transfer is resumed from another checkpoint",
                     "transfer/SnapshotReceiver",
                     "        offset = 0;\n        tries = 0;\n        askDisk(nowNanos);\n        host.resumeTransfer(offer);",
