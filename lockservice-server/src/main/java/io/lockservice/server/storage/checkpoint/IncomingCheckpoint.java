@@ -75,11 +75,17 @@ final class IncomingCheckpoint {
                         + " bytes of " + chunk.name());
             }
             ByteBuffer bytes = ByteBuffer.wrap(chunk.bytes());
-            while (bytes.hasRemaining()) {
-                channel.write(bytes, chunk.offset() + bytes.position());
+            try {
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes, chunk.offset() + bytes.position());
+                }
+                // Sync each chunk, because an fsync of the journal would otherwise wait for the whole file.
+                channel.force(false);
+            } catch (IOException perhapsFull) {
+                // The journal needs the room more.
+                discard();
+                throw perhapsFull;
             }
-            // Sync each chunk, because an fsync of the journal would otherwise wait for the whole file.
-            channel.force(false);
             return chunk.endOffset();
         }
     }
