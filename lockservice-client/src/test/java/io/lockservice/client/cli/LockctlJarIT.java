@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
+import io.lockservice.client.testkit.ClientNetwork;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -103,6 +105,29 @@ class LockctlJarIT extends CellTest {
         assertEquals(42, status("lock", "/ls/local/l", "--", "sh", "-c", "exit 42"));
         assertEquals(127, status("lock", "/ls/local/l", "--", "./no-such-program"));
         assertEquals(143, status("lock", "/ls/local/l", "--", "sh", "-c", "kill -TERM $$"));
+    }
+
+    @Test
+    void aLeaderThatIsToldToStopWaitsForItsSlowRelease() throws Exception {
+        ClientNetwork slow = cell.kit().network("slow");
+        String name = "/ls/local/slowly-released";
+        Process leader = jar(
+                "elect",
+                name,
+                "--cell",
+                String.join(",", slow.urls()),
+                "--lease",
+                "600",
+                "--",
+                "sh",
+                "-c",
+                "echo leading; exec sleep 600");
+        line(lines(leader), "leading");
+        slow.delay(Duration.ofMillis(300));
+        leader.toHandle().destroy();
+        assertEquals(143, leader.waitFor());
+        slow.cut();
+        assertEquals(0, status("lock", name, "--wait", "0", "--", "true"));
     }
 
     /** Most of the time of a short command goes into the classes that it loads. */

@@ -17,6 +17,7 @@ import io.lockservice.client.engine.Await;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.HeldLock;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -32,8 +33,6 @@ final class Hold implements AutoCloseable {
     /** The problem code for a lock that was lost before a program started. */
     private static final String LOST = "lock-lost";
 
-    private static final long MAX_RELEASE_MS = 3_000;
-
     private final Shell shell;
     private final LockServiceClient client;
     private final HoldOptions options;
@@ -44,6 +43,9 @@ final class Hold implements AutoCloseable {
     private boolean hasWaited;
     private @Nullable Grant grant;
     private volatile @Nullable GuardedProgram program;
+
+    /** The end of the session that was given back last. Confined to the loop. */
+    private Future<Void> givenBack = Future.succeededFuture();
 
     /** Once the program has started, the lock stays held for {@code minHoldMs}, even if this process ends sooner. */
     Hold(Shell shell, LockServiceClient client, HoldOptions options, long minHoldMs) {
@@ -109,10 +111,15 @@ final class Hold implements AutoCloseable {
     void giveBack() {
         stopProgram();
         program = null;
-        Await.quietly("closing the session", client.loop().call(sessions::drop), MAX_RELEASE_MS);
+        Await.quietly("closing the session", client.loop().call(this::drop), Shell.GOODBYE_MS);
     }
 
-    /** Closes the session, which releases the lock. Waits at most 3 s if the cell does not respond. */
+    private Future<Void> drop() {
+        givenBack = sessions.drop();
+        return givenBack;
+    }
+
+    /** Closes the session, which releases the lock. */
     @Override
     public void close() {
         if (!signal.ignore()) {
@@ -225,8 +232,10 @@ final class Hold implements AutoCloseable {
     }
 
     private void closeSession() {
+        // A signal ends the process when this returns, also if the main thread is still giving the lock back.
+        Future<?> both = client.loop().call(() -> Future.join(givenBack, sessions.close()));
         // If this fails, the cell releases the lock when the lease ends.
-        Await.quietly("closing the session", client.loop().call(sessions::close), MAX_RELEASE_MS);
+        Await.quietly("closing the session", both, Shell.GOODBYE_MS);
     }
 
     /** Lets a program run while the lock is held. Nobody else can get the lock before the session's lease ends. */

@@ -34,6 +34,11 @@ import java.util.function.Supplier;
  *     never complete
  */
 public record Shell(Console console, CellOptions options, CompletableFuture<Void> broken) {
+    private static final long ATTEMPT_MS = 3_000;
+
+    /** How long a command that ends waits to give back what it holds: one attempt at a replica that hangs, and one at another. */
+    public static final long GOODBYE_MS = ATTEMPT_MS + 2_000;
+
     private static final int MOST_CONNECTIONS = 256;
 
     /** Creates the environment for one command. */
@@ -67,10 +72,12 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     private ClientOptions at(List<Address> addresses) {
         String[] urls = addresses.stream().map(Address::toString).toArray(String[]::new);
         long timeoutMs = options.timeoutMs();
+        // A replica that hangs must leave time for another one.
+        long attemptMs = addresses.size() > 1 ? (timeoutMs + 1) / 2 : timeoutMs;
         return options.identity()
                 .applyTo(ClientOptions.of(urls), console)
                 .operationTimeoutMs(timeoutMs)
-                .attemptTimeoutMs(Math.min(timeoutMs, 3_000))
+                .attemptTimeoutMs(Math.min(attemptMs, ATTEMPT_MS))
                 .traceparentFrom(() -> console.variable("TRACEPARENT"));
     }
 
