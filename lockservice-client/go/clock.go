@@ -1,0 +1,57 @@
+package lockservice
+
+import (
+	"context"
+	"time"
+)
+
+// since counts on the monotonic clock. That stops while the machine is suspended, so the wall clock may add to it.
+func since(start time.Time) time.Duration {
+	now := time.Now()
+	monotonic, wall := now.Sub(start), now.Round(0).Sub(start.Round(0))
+	if wall > monotonic {
+		return wall
+	}
+	return monotonic
+}
+
+func shorter(a, b time.Duration) time.Duration {
+	if a < b {
+		return a
+	}
+	return b
+}
+
+// backoff is the pause after so many failures in a row. It varies, so that clients do not return all at once.
+func backoff(failures int) time.Duration {
+	longest := 2 * time.Second
+	if failures < 7 {
+		longest = 25 * time.Millisecond << failures
+	}
+	// Before Go 1.20, math/rand gives every program the same numbers.
+	return longest/2 + longest/2*time.Duration(time.Now().UnixMicro()%100)/100
+}
+
+// sleep returns false if the context has ended.
+func sleep(ctx context.Context, pause time.Duration) bool {
+	timer := time.NewTimer(pause)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// either returns a context with the values of the first one, which ends with any of the two.
+func either(first, second context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(first)
+	go func() {
+		select {
+		case <-second.Done():
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, cancel
+}

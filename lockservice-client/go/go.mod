@@ -1,0 +1,3 @@
+module lockservice.invalid/lockservice
+
+go 1.19

@@ -1,0 +1,175 @@
+//go:build linux
+
+// Driver does what the shared scenarios say. Driver.java has the commands.
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"lockservice.invalid/lockservice"
+)
+
+var (
+	client     *lockservice.Client
+	held       atomic.Pointer[lockservice.Lock]
+	unknownKey atomic.Pointer[string]
+)
+
+func main() {
+	var err error
+	client, err = lockservice.New(lockservice.Options{Lease: ms(os.Args[1]), Timeout: ms(os.Args[2])})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.Close()
+	lines := bufio.NewScanner(os.Stdin)
+	lines.Buffer(nil, 1<<20)
+	for lines.Scan() {
+		words := append(strings.Split(lines.Text(), "\t"), "", "", "")
+		go func() {
+			result, err := run(context.Background(), words[0], words[1], words[2], words[3])
+			if err != nil {
+				failed := &lockservice.Error{}
+				errors.As(err, &failed)
+				result = fmt.Sprint("error ", failed.Code, " ", err)
+			}
+			fmt.Println(words[0]+":", result)
+		}()
+	}
+}
+
+func ms(number string) time.Duration {
+	duration, _ := time.ParseDuration(number + "ms")
+	return duration
+}
+
+// nanos reads the monotonic clock that all processes share, which package time hides.
+func nanos() int64 {
+	var now syscall.Timespec
+	syscall.Syscall(syscall.SYS_CLOCK_GETTIME, 1, uintptr(unsafe.Pointer(&now)), 0)
+	return now.Nano()
+}
+
+func run(ctx context.Context, verb, name, second, third string) (any, error) {
+	switch verb {
+	case "lock":
+		return lock(ctx, name, second)
+	case "remaining":
+		return held.Load().Remaining().Milliseconds(), nil
+	case "release":
+		return "ok", held.Load().Release(ctx)
+	case "elect":
+		return "ok", client.Elect(ctx, name, lead, lockservice.Note("go"))
+	case "leader":
+		leader, err := client.Leader(ctx, name)
+		if leader == nil {
+			return "-", err
+		}
+		return leader.Note, nil
+	case "fenced":
+		lock := held.Load()
+		version, err := client.Write(ctx, name, []byte("fenced"), lockservice.FencedBy(lock.Sequencer))
+		return fmt.Sprint(lock.Token, " ", version), err
+	case "register":
+		instance := lockservice.Instance{ID: second, Address: "10.0.0.7", Port: 8080, Tags: []string{second}}
+		_, err := client.Register(ctx, name, instance)
+		return "ok", err
+	case "resolve":
+		instances, err := client.Resolve(ctx, name, second)
+		var found []string
+		for _, each := range instances {
+			found = append(found, fmt.Sprintf("%s@%s:%d", each.ID, each.Address, each.Port))
+		}
+		return found, err
+	case "read":
+		file, err := client.Read(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		return string(file.Content) + " " + file.Version, nil
+	case "write":
+		return write(ctx, name, second, third)
+	case "watch":
+		return "ok", client.Watch(ctx, name, func(file *lockservice.File) error {
+			if file == nil {
+				file = &lockservice.File{Content: []byte("-")}
+			}
+			_, err := fmt.Println("seen", string(file.Content))
+			return err
+		})
+	case "ephemeral":
+		session, err := client.Session(ctx)
+		if err == nil {
+			_, err = session.Do(ctx, lockservice.Request{Method: "PUT", Path: name})
+		}
+		return "ok", err
+	case "get":
+		response, err := client.Do(ctx, lockservice.Request{Method: "GET", Path: name})
+		if err != nil {
+			return nil, err
+		}
+		return strings.TrimSpace(string(response.Body)), nil
+	}
+	return nil, errors.New("no such command")
+}
+
+func lock(ctx context.Context, name, waitMs string) (any, error) {
+	acquire := client.Lock
+	if waitMs == "0" {
+		acquire = client.TryLock
+	} else if waitMs != "" {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, ms(waitMs))
+		defer cancel()
+	}
+	lock, err := acquire(ctx, name)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, lockservice.ErrLockHeld
+	} else if err != nil {
+		return nil, err
+	}
+	held.Store(lock)
+	go func() {
+		<-lock.Context().Done()
+		fmt.Println("lost")
+	}()
+	return lock.Token, nil
+}
+
+func lead(_ context.Context, lock *lockservice.Lock) error {
+	held.Store(lock)
+	fmt.Println("leads", lock.Token, nanos())
+	for now := nanos(); lock.Held(); now = nanos() {
+		fmt.Println("believes", lock.Token, now)
+		time.Sleep(50 * time.Millisecond)
+	}
+	fmt.Println("stopped", lock.Token)
+	return nil
+}
+
+func write(ctx context.Context, name, content, version string) (any, error) {
+	var options []lockservice.WriteOption
+	if version == "-" {
+		options = append(options, lockservice.IfMissing())
+	} else if version != "" {
+		options = append(options, lockservice.IfVersion(version))
+	}
+	if key := unknownKey.Swap(nil); key != nil {
+		options = append(options, lockservice.Repeating(*key))
+	}
+	written, err := client.Write(ctx, name, []byte(content), options...)
+	if unknown := (&lockservice.Error{}); errors.Is(err, lockservice.ErrOutcomeUnknown) && errors.As(err, &unknown) {
+		unknownKey.Store(&unknown.Key)
+	}
+	return written, err
+}

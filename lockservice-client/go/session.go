@@ -1,0 +1,281 @@
+package lockservice
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+)
+
+const (
+	// The cell's clock may be faster by this share, as its setting clock.driftPercent allows by default.
+	drift = 0.16
+	// Shorter than the timeouts of common proxies.
+	longestWait = 20 * time.Second
+	// A timer does not count the time of a suspension, so a session looks at the clocks this often.
+	lookEvery = 250 * time.Millisecond
+	// A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
+	grace = 45 * time.Second
+)
+
+// A Session is kept alive in the background. It is lost for good when its lease may have run out.
+type Session struct {
+	// ID is the id that the cell has given it.
+	ID string
+
+	client  *Client
+	ctx     context.Context
+	end     context.CancelFunc
+	renewed chan struct{}
+	granted chan struct{}
+	closing sync.Once
+	deleted chan struct{}
+
+	mutex   sync.Mutex
+	sent    time.Time
+	trusted time.Duration
+	// Until a program relies on the lease, the session outlasts any outage that the cell forgives.
+	isReliedOn bool
+	isOfLeader bool
+}
+
+type keptAlive struct {
+	WaitedMs, RemainingMs int64
+	Events                []struct {
+		Seq  int64
+		Type string
+	}
+}
+
+// Session opens a session for requests of your own, such as for ephemeral files.
+func (c *Client) Session(ctx context.Context) (*Session, error) {
+	s, err := c.open(ctx, c.cell.options.Name)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.rely(ctx, false); err != nil {
+		s.abandon()
+		return nil, err
+	}
+	return s, nil
+}
+
+// open does not cancel its request with the context, because nobody could then close the session that it opens.
+func (c *Client) open(ctx context.Context, name string) (*Session, error) {
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	var s *Session
+	opened := make(chan error)
+	go func() {
+		var err error
+		s, err = c.openInCell(name)
+		select {
+		case opened <- err:
+		case <-ctx.Done():
+			if s != nil {
+				s.abandon()
+			}
+		}
+	}()
+	select {
+	case err := <-opened:
+		return s, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (c *Client) openInCell(name string) (*Session, error) {
+	lease := c.cell.options.Lease
+	header := http.Header{}
+	if host, _ := os.Hostname(); tokenForm.MatchString(host) {
+		header.Set("Lockservice-Host", cut(host, 64))
+	}
+	sent := time.Now()
+	fields := map[string]any{"client": cut(name, 128), "leaseMs": lease.Milliseconds()}
+	request := Request{Method: "POST", Path: "/v1/sessions", Body: fields, Header: header}
+	opened, err := decode[struct{ Session string }](c.Do(context.Background(), request))
+	if err != nil {
+		return nil, withoutEffect(err)
+	}
+	s := &Session{ID: opened.Session, client: c, deleted: make(chan struct{})}
+	s.renewed, s.granted = make(chan struct{}, 1), make(chan struct{}, 1)
+	s.ctx, s.end = context.WithCancel(c.ctx)
+	s.trust(sent, lease.Milliseconds())
+	c.sessions.Store(s, nil)
+	if c.ctx.Err() != nil {
+		s.abandon()
+		return nil, ErrClosed
+	}
+	go s.keepAlive()
+	return s, nil
+}
+
+func cut(text string, most int) string {
+	if letters := []rune(text); len(letters) > most {
+		return string(letters[:most])
+	}
+	return text
+}
+
+// trust sets how much of a lease a program may use. The margin leaves it time to stop.
+func (s *Session) trust(sent time.Time, leaseMs int64) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	// A late reply must not hide that the lease had run out.
+	s.left()
+	lease := time.Duration(float64(leaseMs) * (1 - drift) * float64(time.Millisecond))
+	s.sent, s.trusted = sent, lease-shorter(time.Second, s.client.cell.options.Lease/6)
+}
+
+func (s *Session) left() time.Duration {
+	left := s.trusted - since(s.sent)
+	if left <= 0 && s.isReliedOn {
+		s.lose("its lease may have run out")
+	}
+	if left <= 0 || s.ctx.Err() != nil {
+		return 0
+	}
+	return left
+}
+
+// Remaining says for how long the session certainly lives without another reply of the cell. It is 0 once it is lost.
+func (s *Session) Remaining() time.Duration {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.left()
+}
+
+// Context is cancelled when the session may be lost, or is closed.
+func (s *Session) Context() context.Context {
+	return s.ctx
+}
+
+// rely waits until the lease is certain. It may have run out while a reply was on its way.
+func (s *Session) rely(ctx context.Context, isOfLeader bool) error {
+	timer := time.NewTimer(s.client.cell.options.Timeout)
+	defer timer.Stop()
+	for s.Remaining() == 0 {
+		select {
+		case <-s.renewed:
+		case <-s.ctx.Done():
+			return ErrSessionExpired
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-timer.C:
+			return ErrUnavailable.because(errors.New("the cell does not confirm the session"))
+		}
+	}
+	s.mutex.Lock()
+	s.isReliedOn, s.isOfLeader = true, isOfLeader
+	s.mutex.Unlock()
+	go func() {
+		for sleep(s.ctx, shorter(s.Remaining(), lookEvery)) {
+			// Remaining cancels the context when the lease has run out.
+			continue
+		}
+	}()
+	return nil
+}
+
+// Do is like [Client.Do], in this session.
+func (s *Session) Do(ctx context.Context, r Request) (*Response, error) {
+	if s.Remaining() == 0 && s.ctx.Err() != nil {
+		return nil, ErrSessionExpired
+	}
+	if r.Header = r.Header.Clone(); r.Header == nil {
+		r.Header = http.Header{}
+	}
+	r.Header.Set("Lockservice-Session", s.ID)
+	return s.client.Do(ctx, r)
+}
+
+func (s *Session) keepAlive() {
+	options := s.client.cell.options
+	var ack int64
+	for hasFailed := false; s.ctx.Err() == nil; {
+		r := Request{Method: "POST", Path: "/v1/sessions/" + s.ID + "/keepalive", timeout: options.Lease / 6, once: true}
+		if s.Remaining() > options.Lease/2 && !hasFailed {
+			r.Wait = shorter(options.Lease/4, longestWait)
+		}
+		r.Body = map[string]int64{"ack": ack, "waitMs": r.Wait.Milliseconds()}
+		sent := time.Now()
+		kept, err := decode[keptAlive](s.client.cell.do(s.ctx, r))
+		if errors.Is(err, ErrSessionExpired) {
+			s.lose("the cell has ended it")
+		} else if err != nil && !hasFailed && s.ctx.Err() == nil {
+			options.Logf("lockservice: session %s is not renewed yet: %v", s.ID, err)
+		}
+		if hasFailed = err != nil; hasFailed {
+			sleep(s.ctx, shorter(backoff(4), options.Lease/24))
+			continue
+		}
+		for _, event := range kept.Events {
+			switch ack = event.Seq; event.Type {
+			case "lock-lost", "events-dropped":
+				s.lose("its lock was taken away")
+			case "lock-acquired":
+				notify(s.granted)
+			}
+		}
+		s.trust(sent, kept.WaitedMs+kept.RemainingMs)
+		notify(s.renewed)
+		if len(kept.Events) == 0 {
+			// A cell that does not hold keep-alives back must not get a flood of them.
+			sleep(s.ctx, 50*time.Millisecond)
+		}
+	}
+}
+
+func notify(waiter chan<- struct{}) {
+	select {
+	case waiter <- struct{}{}:
+	default:
+	}
+}
+
+func (s *Session) lose(why string) {
+	if s.ctx.Err() == nil {
+		s.end()
+		// The caller may hold the mutex, and the program's function may be slow.
+		go s.client.cell.options.Logf("lockservice: session %s is lost: %s", s.ID, why)
+	}
+}
+
+// Close ends the session, with its locks and ephemeral files. If it returns an error, the client tries on.
+func (s *Session) Close(ctx context.Context) error {
+	s.abandon()
+	timer := time.NewTimer(s.client.cell.options.Timeout)
+	defer timer.Stop()
+	select {
+	case <-s.deleted:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-timer.C:
+		return ErrOutcomeUnknown.because(errors.New("session " + s.ID + " is not closed yet"))
+	}
+}
+
+// abandon closes the session in the background.
+func (s *Session) abandon() {
+	s.end()
+	s.closing.Do(func() { go s.delete() })
+}
+
+func (s *Session) delete() {
+	defer s.client.sessions.Delete(s)
+	options := s.client.cell.options
+	r := Request{Method: "DELETE", Path: "/v1/sessions/" + s.ID, Header: http.Header{"Lockservice-Session": {s.ID}}}
+	for started := time.Now(); since(started) < options.Lease+grace; time.Sleep(backoff(6)) {
+		_, err := s.client.cell.do(context.Background(), r)
+		if failed, ok := err.(*Error); !ok || failed.Is(ErrSessionExpired) || errors.Is(failed.cause, ErrSessionExpired) {
+			close(s.deleted)
+			return
+		}
+		options.Logf("lockservice: session %s is not closed yet, so the client tries again: %v", s.ID, err)
+	}
+}

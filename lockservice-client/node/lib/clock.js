@@ -1,0 +1,58 @@
+'use strict';
+// Time, pauses and signals.
+
+const { setMaxListeners } = require('node:events');
+
+/** @typedef {AbortSignal | undefined} Signal */
+
+/** Counts on the monotonic clock. That stops while the machine is suspended, so the wall clock may add to it. */
+function stopwatch() {
+    const monotonic = performance.now();
+    const wall = Date.now();
+    return () => Math.max(performance.now() - monotonic, Date.now() - wall);
+}
+
+/** The pause after so many failures. It is random, so that clients do not return all at once. @param {number} failures */
+const backoffMs = (failures) => (0.5 + Math.random() / 2) * Math.min(2_000, 25 * 2 ** failures);
+
+/** A controller for whose signal any number of calls may wait. */
+function sharedController() {
+    const controller = new AbortController();
+    setMaxListeners(0, controller.signal);
+    return controller;
+}
+
+/** A signal that aborts with any of these. Call `unlink` when it is no longer needed. @param {Signal[]} signals */
+function anyOf(...signals) {
+    const controller = sharedController();
+    const unlink = () => signals.forEach((each) => each?.removeEventListener('abort', look));
+    const look = () => {
+        const first = signals.find((each) => each?.aborted);
+        if (first) controller.abort(first.reason);
+    };
+    signals.forEach((each) => each?.addEventListener('abort', look));
+    look();
+    return { signal: controller.signal, unlink };
+}
+
+/**
+ * Resolves after `ms`, or when a signal aborts. A pause in the background does not keep the program running.
+ * @param {number} ms @param {Signal[]} signals @returns {Promise<void>}
+ */
+function pause(ms, signals, isBackground = false) {
+    return new Promise((resolve) => {
+        const { signal, unlink } = anyOf(...signals);
+        const end = () => {
+            clearTimeout(timer);
+            unlink();
+            resolve();
+        };
+        // Node takes a longer time for 1 ms.
+        const timer = setTimeout(end, Math.max(0, Math.min(ms, 2 ** 31 - 1)));
+        if (isBackground) timer.unref();
+        if (signal.aborted) end();
+        signal.addEventListener('abort', end);
+    });
+}
+
+module.exports = { anyOf, backoffMs, pause, sharedController, stopwatch };

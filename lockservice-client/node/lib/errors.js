@@ -1,0 +1,31 @@
+'use strict';
+// What a call can reject with.
+
+class LockServiceError extends Error {
+    /** @param {string} code @param {string} detail @param {{problem?: Record<string, unknown>, cause?: unknown}} more */
+    constructor(code, detail, { problem = {}, cause } = {}) {
+        super(`${detail} (${code})${cause instanceof Error ? `: ${cause.message}` : ''}`, cause ? { cause } : {});
+        this.name = new.target.name;
+        this.code = code;
+        this.problem = problem;
+    }
+}
+
+class OutcomeUnknownError extends LockServiceError {
+    /** @param {string} key @param {unknown} cause */
+    constructor(key, cause) {
+        super('outcome-unknown', 'the write may have been executed', { cause });
+        this.key = key;
+    }
+}
+
+/** @param {unknown} cause */
+const unavailable = (cause) => new LockServiceError('unavailable', 'the cell does not serve this call', { cause });
+
+/** @param {unknown} error @param {string[]} codes */
+const hasCode = (error, ...codes) => error instanceof LockServiceError && codes.includes(error.code);
+
+/** For a write whose session is closed after a failure, which undoes the write. @param {unknown} error */
+const withoutEffect = (error) => (error instanceof OutcomeUnknownError ? unavailable(error.cause) : error);
+
+module.exports = { LockServiceError, OutcomeUnknownError, hasCode, unavailable, withoutEffect };

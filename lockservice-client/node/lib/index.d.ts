@@ -1,0 +1,179 @@
+/// <reference types="node" />
+import type { IncomingHttpHeaders } from 'node:http';
+
+/** The options up to `tokenFile` default to the variables that lockctl reads, such as LOCKSERVICE_CELL. */
+export interface ClientOptions {
+    /** The addresses of the replicas, such as `https://lock-1:7301`. */
+    cell?: string | string[] | undefined;
+    /** The file with the certificate of the CA that has signed those of the replicas. */
+    authority?: string | undefined;
+    /** The file of this program's own certificate. */
+    certificate?: string | undefined;
+    /** The file of its key. */
+    key?: string | undefined;
+    /** A bearer token. */
+    token?: string | undefined;
+    /** A file with a bearer token. A renewed token or certificate needs no restart. */
+    tokenFile?: string | undefined;
+    /** What operators see beside a lock. */
+    name?: string | undefined;
+    /** How long the cell keeps the locks of a silent program; by default 12,000. */
+    leaseMs?: number | undefined;
+    /** How long a call tries to reach the cell; by default 10,000. */
+    timeoutMs?: number | undefined;
+    /** Gets the failures that no call reports; by default `console.warn`. */
+    log?: ((message: string) => void) | undefined;
+}
+
+export interface Abortable {
+    /** Ends the call. It then rejects with the signal's reason, but `elect` and `watch` just end. */
+    signal?: AbortSignal | undefined;
+}
+
+export interface ElectionOptions extends Abortable {
+    /** A text that others can read, such as the address of a leader. */
+    note?: string | undefined;
+    /** Keeps the lock from others for this time if its holder goes silent. */
+    lockDelayMs?: number | undefined;
+}
+
+export interface LockOptions extends ElectionOptions {
+    /** The call rejects with `lock-held` after this time. By default it waits without limit. */
+    waitMs?: number | undefined;
+    shared?: boolean | undefined;
+}
+
+export interface RequestOptions extends Abortable {
+    /** Bytes are sent as they are, and anything else as JSON. */
+    body?: unknown;
+    headers?: Record<string, string> | undefined;
+    /** The request's own `waitMs`, if it has one. */
+    waitMs?: number | undefined;
+}
+
+export interface WriteOptions extends Abortable {
+    /** Writes only if the file is still in this version. */
+    ifVersion?: string | undefined;
+    /** Writes only if there is no such file. */
+    ifMissing?: boolean | undefined;
+    /** Writes only if the cell still has the hold with this sequencer. */
+    sequencer?: string | undefined;
+    /** The key of an OutcomeUnknownError, to repeat its write. */
+    key?: string | undefined;
+}
+
+/** A reply of the cell. */
+export interface Reply {
+    status: number;
+    headers: IncomingHttpHeaders;
+    body: Buffer;
+    /** The parsed body, if that is JSON. */
+    // eslint-disable-next-line @typescript-eslint/no-explicit-any -- Like the result of JSON.parse.
+    json: any;
+}
+
+/** One hold of a lock. */
+export interface Lock {
+    /** Larger than that of every earlier hold. Send it to what the lock protects, which must refuse smaller ones. */
+    readonly token: number;
+    /** Proves this hold to the cell, see `write`. */
+    readonly sequencer: string;
+    /** Aborts when the lock may be lost, or is released. */
+    readonly signal: AbortSignal;
+    /** Asks this machine's clock, so after a pause it knows sooner than the signal. Once it is false, it stays so. */
+    isHeld(): boolean;
+    /** For how long the lock is certainly held without another reply of the cell. */
+    remainingMs(): number;
+    /** Never rejects. If the cell does not answer, the client tries on. */
+    release(): Promise<void>;
+}
+
+/** A session that is kept alive in the background. It is lost for good when its lease may have run out. */
+export interface Session {
+    readonly id: string;
+    /** Aborts when the session may be lost, or is closed. */
+    readonly signal: AbortSignal;
+    remainingMs(): number;
+    /** Like `Client.request`, in this session. */
+    request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
+    /** Ends the session, with its locks and ephemeral files. */
+    close(): Promise<void>;
+}
+
+export interface Leader {
+    client: string;
+    note: string;
+    token: number;
+}
+
+/** A program that offers a service. */
+export interface Instance {
+    id: string;
+    address: string;
+    port: number;
+    tags?: string[] | undefined;
+    metadata?: Record<string, string> | undefined;
+    /** Its share of the load; by default 1. */
+    weight?: number | undefined;
+}
+
+export interface Registration {
+    /** Deregisters the instance. */
+    close(): Promise<void>;
+}
+
+export interface File {
+    content: Buffer;
+    /** Pass it to `write` to compare and swap. */
+    version: string;
+}
+
+/** A call has failed. */
+export class LockServiceError extends Error {
+    protected constructor();
+    /** The cell's problem code, such as `lock-held`. `unavailable` says that the cell did not execute the call. */
+    readonly code: string;
+    /** All fields of the cell's problem. */
+    readonly problem: Record<string, unknown>;
+}
+
+/** A write may have been executed. To find out, repeat it within a few minutes with this `key`. */
+export class OutcomeUnknownError extends LockServiceError {
+    private constructor();
+    readonly key: string;
+}
+
+/** The way to a cell. It connects at its first call. */
+export class Client {
+    constructor(options?: ClientOptions);
+    /** Waits for a lock, also through outages once it has reached the cell. */
+    lock(name: string, options?: LockOptions): Promise<Lock>;
+    /** Holds a lock while `work` runs. The signal of the options and `close` abort the lock's signal. */
+    withLock<T>(name: string, work: (lock: Lock) => T | Promise<T>, options?: LockOptions): Promise<T>;
+    /**
+     * Calls `lead` each time this program becomes the leader. It must end soon after the lock's signal has aborted.
+     * The candidacy ends with the signal of the options, with `close`, or if `lead` ends while it still leads.
+     */
+    elect(name: string, lead: (lock: Lock) => unknown, options?: ElectionOptions): Promise<void>;
+    /** Who leads an election now. */
+    leader(name: string, options?: Abortable): Promise<Leader | null>;
+    /** Opens a session for requests of your own, such as for ephemeral files. */
+    session(options?: Abortable): Promise<Session>;
+    /** Keeps an instance registered until you close the result, or the program ends. */
+    register(service: string, instance: Instance, options?: Abortable): Promise<Registration>;
+    /** The instances that are up and have all these tags. */
+    resolve(
+        service: string,
+        options?: Abortable & { tags?: string[] },
+    ): Promise<(Instance & { tags: string[]; metadata: Record<string, string>; weight: number })[]>;
+    /** Reads a file, or rejects with `no-such-node`. */
+    read(name: string, options?: Abortable): Promise<File>;
+    /** Writes a file and the directories above it. Resolves to its version. */
+    write(name: string, content: string | Uint8Array, options?: WriteOptions): Promise<string>;
+    /** Yields the file now and after each change, or null while it is missing. It may skip versions. */
+    watch(name: string, options?: Abortable): AsyncGenerator<File | null, void, void>;
+    /** Sends any request of the HTTP API, with retries. */
+    request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
+    /** Ends all locks, candidacies, registrations and watches. Stop the work under your locks first. */
+    close(): Promise<void>;
+}

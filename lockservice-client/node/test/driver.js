@@ -1,0 +1,82 @@
+'use strict';
+// Does what the shared scenarios say. Driver.java has the commands.
+
+const { createInterface } = require('node:readline');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Client, OutcomeUnknownError } = require('../lib/index.js');
+
+const client = new Client({ leaseMs: Number(process.argv[2]), timeoutMs: Number(process.argv[3]) });
+const ended = new AbortController();
+const { signal } = ended;
+
+/** @type {import('../lib/index.js').Lock} */
+let held;
+/** @type {string | undefined} */
+let unknownKey;
+
+/** @param {import('../lib/index.js').Lock} lock */
+async function lead(lock) {
+    held = lock;
+    console.log(`leads ${lock.token} ${process.hrtime.bigint()}`);
+    for (let now; (now = process.hrtime.bigint()) && lock.isHeld(); await sleep(50)) {
+        console.log(`believes ${lock.token} ${now}`);
+    }
+    console.log(`stopped ${lock.token}`);
+}
+
+/** @type {Record<string, (...words: string[]) => unknown>} */
+const commands = {
+    async lock(name, waitMs) {
+        held = await client.lock(name, { waitMs: waitMs ? Number(waitMs) : undefined });
+        held.signal.addEventListener('abort', () => console.log('lost'));
+        return held.token;
+    },
+    remaining: () => Math.floor(held.remainingMs()),
+    release: () => held.release(),
+    elect: (name) => client.elect(name, lead, { note: 'node', signal }),
+    leader: async (name) => (await client.leader(name))?.note ?? '-',
+    async fenced(name) {
+        const { token, sequencer } = held;
+        return `${token} ${await client.write(name, 'fenced', { sequencer })}`;
+    },
+    register: async (service, id) =>
+        void (await client.register(service, { id, address: '10.0.0.7', port: 8080, tags: [id] })),
+    async resolve(service, tag) {
+        return `[${(await client.resolve(service, { tags: [tag] })).map((each) => `${each.id}@${each.address}:${each.port}`)}]`;
+    },
+    async read(name) {
+        const { content, version } = await client.read(name);
+        return `${content} ${version}`;
+    },
+    async write(name, content, version) {
+        const key = unknownKey;
+        unknownKey = undefined;
+        try {
+            return await client.write(
+                name,
+                content,
+                version === '-' ? { ifMissing: true, key } : { ifVersion: version, key },
+            );
+        } catch (error) {
+            if (error instanceof OutcomeUnknownError) unknownKey = error.key;
+            throw error;
+        }
+    },
+    async watch(name) {
+        for await (const file of client.watch(name, { signal })) console.log(`seen ${file?.content ?? '-'}`);
+    },
+    ephemeral: async (path) => void (await (await client.session()).request('PUT', path, { body: Buffer.alloc(0) })),
+    get: async (path) => (await client.request('GET', path)).body.toString().trim(),
+};
+
+// Nobody closes the client, because a program must end and give its locks back without that.
+createInterface(process.stdin)
+    .on('close', () => ended.abort())
+    .on('line', async (line) => {
+        const [verb, ...words] = line.split('\t');
+        try {
+            console.log(`${verb}: ${(await commands[verb](...words)) ?? 'ok'}`);
+        } catch (error) {
+            console.log(`${verb}: error ${Object(error).code} ${error}`);
+        }
+    });

@@ -1,0 +1,63 @@
+'use strict';
+// What only this client has. The tests need a cell, which the variables of lockctl name.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { test } = require('node:test');
+const { Client } = require('../lib/index.js');
+
+const connect = () => new Client({ leaseMs: 600_000, timeoutMs: 60_000 });
+
+for (const way of ['close', 'signal']) {
+    test(`after ${way} the lock stays until the work has stopped`, async () => {
+        const [client, observer, stop] = [connect(), connect(), new AbortController()];
+        const name = `/ls/local/node/${way}`;
+        const work = async (/** @type {import('../lib/index.js').Lock} */ lock) => {
+            setImmediate(() => (way === 'close' ? client.close() : stop.abort()));
+            await once(lock.signal, 'abort');
+            assert.equal(lock.isHeld(), false);
+            return (await observer.leader(name))?.note;
+        };
+        assert.equal(await client.withLock(name, work, { note: 'me', signal: stop.signal }), 'me');
+        assert.equal(await observer.leader(name), null);
+    });
+}
+
+test('an aborted wait rejects with the reason, and leaves the queue', async () => {
+    const [client, waiter, stop] = [connect(), connect(), new AbortController()];
+    const name = '/ls/local/node/aborted';
+    const waiters = async () => (await client.request('GET', `/v1/locks${name}`)).json.waiters.length;
+    await client.withLock(name, async () => {
+        const waiting = waiter.lock(name, { signal: stop.signal });
+        while ((await waiters()) === 0);
+        stop.abort(new Error('enough'));
+        await assert.rejects(waiting, /enough/);
+        await waiter.close();
+        assert.equal(await waiters(), 0);
+    });
+});
+
+test('work that throws gives the lock back', async () => {
+    const client = connect();
+    const name = '/ls/local/node/thrown';
+    const fail = () => assert.fail('broken');
+    await assert.rejects(client.withLock(name, fail), /broken/);
+    await assert.rejects(client.elect(name, fail), /broken/);
+    assert.equal(await client.leader(name), null);
+});
+
+test('bad settings fail at once and show no secret', async () => {
+    for (const cell of [
+        '',
+        'host',
+        'http://a:1,https://b:1',
+        'http://a:99999',
+        'https://me:secret@a:1',
+        'http://a:1/v1',
+    ]) {
+        assert.throws(() => new Client({ cell }), { name: 'TypeError', message: /^(?!.*secret)/ });
+    }
+    assert.throws(() => new Client({ token: 'two words' }), TypeError);
+    assert.throws(() => new Client({ cell: 'https://a:1', authority: '/dev/null/none' }));
+    await assert.rejects(connect().lock('no/slash'), TypeError);
+});

@@ -1,0 +1,33 @@
+"""Locks, leader election, service registration and small files in a lockservice cell.
+
+import lockservice
+
+with lockservice.Client().lock("/ls/local/app/nightly") as held:
+    print(held.token)
+"""
+
+from ._cell import Response
+from ._client import Client, File, Leader
+from ._errors import Closed, Error, LockHeld, NotFound, OutcomeUnknown, SessionExpired, Unavailable, VersionMismatch
+from ._lock import Lock
+from ._registry import Instance, Registration
+from ._session import Session
+
+__all__ = [
+    "Client",
+    "Closed",
+    "Error",
+    "File",
+    "Instance",
+    "Leader",
+    "Lock",
+    "LockHeld",
+    "NotFound",
+    "OutcomeUnknown",
+    "Registration",
+    "Response",
+    "Session",
+    "SessionExpired",
+    "Unavailable",
+    "VersionMismatch",
+]

@@ -1,0 +1,22 @@
+"""Time that also passes while the machine is suspended."""
+
+from __future__ import annotations
+
+import random
+import time
+
+
+class Stopwatch:
+    """Counts on the monotonic clock. That stops while the machine is suspended, so the wall clock may add to it."""
+
+    def __init__(self) -> None:
+        self._monotonic = time.monotonic()
+        self._wall = time.time()
+
+    def elapsed(self) -> float:
+        return max(time.monotonic() - self._monotonic, time.time() - self._wall)
+
+
+def backoff(failures: int) -> float:
+    """The pause after so many failures in a row. It is random, so that clients do not return all at once."""
+    return random.uniform(0.5, 1) * min(2, 0.025 * 2.0 ** min(failures, 10))

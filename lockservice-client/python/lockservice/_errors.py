@@ -1,0 +1,64 @@
+"""What a call can raise."""
+
+from __future__ import annotations
+
+from typing import Any
+
+
+class Error(Exception):
+    """A call has failed. `code` is the cell's problem code or one of the client, and `problem` has all fields."""
+
+    def __init__(self, code: str, detail: str, problem: dict[str, Any] | None = None) -> None:
+        super().__init__(code, detail, problem)
+        self.code = code
+        self.detail = detail
+        self.problem = problem or {}
+
+    def __str__(self) -> str:
+        return f"{self.detail} ({self.code})"
+
+
+class Unavailable(Error):
+    """The cell did not answer in time, and the call has had no effect."""
+
+
+class OutcomeUnknown(Error):
+    """A write may have been executed. To find out, repeat it within a few minutes with this `key`."""
+
+    @property
+    def key(self) -> str:
+        return str(self.problem["key"])
+
+
+class LockHeld(Error):
+    """Somebody else holds the lock, or its lock-delay still runs."""
+
+
+class NotFound(Error):
+    """No file or directory has this name."""
+
+
+class VersionMismatch(Error):
+    """The file is not in the version that the write asked for."""
+
+
+class SessionExpired(Error):
+    """The session has ended."""
+
+
+class Closed(Error):
+    """This program has closed what the call needs."""
+
+
+_BY_CODE = {
+    "lock-held": LockHeld,
+    "lock-delayed": LockHeld,
+    "no-such-node": NotFound,
+    "generation-mismatch": VersionMismatch,
+    "session-expired": SessionExpired,
+}
+
+
+def refusal(problem: dict[str, Any]) -> Error:
+    """The error for a problem that the cell has sent."""
+    return _BY_CODE.get(problem["code"], Error)(problem["code"], problem.get("detail", ""), problem)

@@ -1,0 +1,161 @@
+"""Locks. Each has a session of its own, so that closing it undoes every request, also one that arrives late."""
+
+# asyncio is imported only where it is used, because that takes longer than all the rest.
+
+from __future__ import annotations
+
+import math
+import threading
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from ._cell import log, path_of
+from ._clock import Stopwatch, backoff
+from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
+from ._session import Session, Sessions
+
+_T = TypeVar("_T")
+
+
+class Lock:
+    """One hold of a lock, from `Client.lock`. Use it with `with`, `async with`, or `acquire` and `release`."""
+
+    token: int
+    """Larger than that of every earlier hold. Send it to what the lock protects, which must refuse smaller ones."""
+
+    sequencer: str
+    """Proves this hold to the cell, see `Client.write`."""
+
+    def __init__(
+        self, sessions: Sessions, name: str, fields: dict[str, Any], wait: float | None, is_candidate: bool = False
+    ) -> None:
+        self.name = name
+        self._sessions = sessions
+        self._path = path_of("locks", name)
+        self._fields = fields
+        self._wait = math.inf if wait is None else wait
+        self._is_candidate = is_candidate
+        self._session: Session | None = None
+        self._is_used = False
+        self._is_granted = False
+        self._is_released = False
+
+    def acquire(self) -> Lock:
+        """Waits for the lock, also through outages once it has reached the cell."""
+        if self._is_used:
+            raise RuntimeError(f"this object stands for one hold; call lock('{self.name}') again")
+        self._is_used = True
+        try:
+            self._acquire()
+        except BaseException as error:
+            if self._session:
+                # A cell that has not answered must not delay the caller a second time.
+                self._session._close(0 if isinstance(error, Unavailable) else self._sessions.cell.timeout)
+            raise
+        return self
+
+    def _acquire(self) -> None:
+        started, failures = Stopwatch(), 0
+        while not self._is_granted:
+            self._check_wanted()
+            try:
+                self._ask(self._wait - started.elapsed())
+                failures = 0
+            except Error as error:
+                self._check_wanted()
+                goes_on = (self._is_candidate or self._session) and started.elapsed() < self._wait
+                if not goes_on and isinstance(error, OutcomeUnknown):
+                    raise Unavailable("unavailable", f"{self.name} was not acquired: {error.__cause__}") from error
+                if not goes_on or not self._sessions.cell.is_temporary(error):
+                    raise
+                if isinstance(error, SessionExpired) and self._session:
+                    self._session._end()
+                log.warning("still waiting for %s: %s", self.name, error)
+                failures += 1
+                self._sessions.closed.wait(backoff(failures))
+
+    def _check_wanted(self) -> None:
+        self._sessions.check_open()
+        if self._is_released:
+            raise Closed("closed", f"the wait for {self.name} was cancelled")
+
+    def _ask(self, left: float) -> None:
+        if self._session is None or self._session._is_over:
+            if self._session:
+                self._session._close(0)
+            self._session = self._sessions.open()
+            self._check_wanted()
+        session = self._session
+        session._was_granted = False
+        # The queue entry stays after this request, and a keep-alive brings the news of the grant.
+        queued = {"waitMs": 1, "keepPlace": True} if left > 0 else {}
+        response = session.request("PUT", self._path, {**self._fields, **queued})
+        if response.status == 202:
+            session._wait(lambda: session._was_granted, left)
+            return
+        session._rely()
+        session._leading_thread = threading.current_thread() if self._is_candidate else None
+        self.token, self.sequencer = response.json()["token"], response.json()["sequencer"]
+        self._is_granted = True
+
+    def remaining(self) -> float:
+        """For how many seconds the lock is certainly held without another reply of the cell."""
+        return self._session.remaining() if self._session and self._is_granted else 0
+
+    def is_held(self) -> bool:
+        """Asks only this machine's clock. Once it is False after the grant, it stays so."""
+        return self.remaining() > 0
+
+    def wait_lost(self, timeout: float | None = None) -> bool:
+        """Waits until the lock may be lost, or is released. Returns False if the timeout came first."""
+        return self._session.wait_lost(timeout) if self._session and self._is_granted else True
+
+    async def lost(self) -> None:
+        """`wait_lost` for asyncio."""
+        import asyncio
+
+        while self.is_held():
+            await asyncio.sleep(min(self.remaining(), 0.05))
+
+    def release(self) -> None:
+        """Releases the lock or ends the wait for it, from any thread. A second call does nothing."""
+        self._is_released = True
+        if self._session:
+            self._session.close()
+
+    def __enter__(self) -> Lock:
+        return self.acquire()
+
+    def __exit__(self, *_: object) -> None:
+        self.release()
+
+    async def __aenter__(self) -> Lock:
+        import asyncio
+
+        try:
+            return await _in_thread(self.acquire)
+        except asyncio.CancelledError:
+            # The thread still waits.
+            await _in_thread(self.release)
+            raise
+
+    async def __aexit__(self, *_: object) -> None:
+        await _in_thread(self.release)
+
+
+async def _in_thread(call: Callable[[], _T]) -> _T:
+    """Not in asyncio's pool: tasks that wait could take all its threads, and the holder could never release."""
+    import asyncio
+    from concurrent.futures import Future
+
+    result: Future[_T] = Future()
+    result.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            result.set_result(call())
+        except Exception as error:
+            result.set_exception(error)
+
+    threading.Thread(target=run, name="lockservice-lock", daemon=True).start()
+    return await asyncio.wrap_future(result)

@@ -1,0 +1,244 @@
+"""Sessions, and the leases that a program may rely on."""
+
+from __future__ import annotations
+
+import atexit
+import math
+import os
+import re
+import socket
+import threading
+import time
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ._cell import Cell, Response, log
+from ._clock import Stopwatch, backoff
+from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
+
+# The cell's clock may be faster by this share, as its setting clock.driftPercent allows by default.
+_DRIFT = 0.16
+
+# Shorter than the timeouts of common proxies.
+_LONGEST_WAIT_SECONDS = 20
+
+# A wait does not count the time of a suspension, so it looks at the clocks this often.
+_LOOK_SECONDS = 0.25
+
+# A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
+_GRACE_SECONDS = 45
+
+# The sessions of all clients that the cell may still have.
+_open: set[Session] = set()
+
+
+class Sessions:
+    """The open sessions of a client."""
+
+    def __init__(self, cell: Cell, name: str, lease: float) -> None:
+        self.cell = cell
+        self.closed = threading.Event()
+        self._name = name
+        self.lease = lease
+
+    def check_open(self) -> None:
+        if self.closed.is_set():
+            raise Closed("closed", "this client is closed")
+
+    def open(self, name: str | None = None) -> Session:
+        self.check_open()
+        host = re.sub("[^!-~]", "", socket.gethostname())[:64] or "unknown"
+        fields = {"client": (name or self._name)[:128], "leaseMs": round(self.lease * 1000)}
+        sent = Stopwatch()
+        try:
+            opened = self.cell.request("POST", "/v1/sessions", fields, {"Lockservice-Host": host}).json()
+        except OutcomeUnknown as error:
+            raise Unavailable("unavailable", f"no session was opened: {error.__cause__}") from error
+        session = Session(self, opened, sent)
+        if self.closed.is_set():
+            session.close()
+        self.check_open()
+        return session
+
+    def close(self) -> None:
+        self.closed.set()
+        _close_all([each for each in list(_open) if each._client is self], spares_leaders=True)
+        self.cell.close()
+
+
+def _close_all(sessions: list[Session], spares_leaders: bool) -> None:
+    """An election closes its session itself, when the leader's work has stopped."""
+    started = Stopwatch()
+    own = [each for each in sessions if each._process == os.getpid()]
+    for each in own:
+        each._client.closed.set()
+        each._end()
+        if not (spares_leaders and each._leading_thread):
+            each._close(0)
+    for each in own:
+        # A signal handler runs in the thread whose work it would wait for.
+        if not (spares_leaders and each._leading_thread is threading.current_thread()):
+            each._deleted.wait(each._cell.timeout - started.elapsed())
+
+
+atexit.register(lambda: _close_all(list(_open), spares_leaders=False))
+
+
+class Session:
+    """A session that a thread keeps alive. It is lost for good when its lease may have run out."""
+
+    def __init__(self, client: Sessions, opened: dict[str, Any], sent: Stopwatch) -> None:
+        self.id: str = opened["session"]
+        self._client = client
+        self._cell = client.cell
+        self._lease: float = opened["leaseMs"] / 1000
+        self._trusted = (sent, self._trust(opened["leaseMs"]))
+        self._process = os.getpid()
+        self._changed = threading.Condition()
+        # Until a program relies on the lease, the session outlasts any outage that the cell forgives.
+        self._is_relied_on = False
+        self._leading_thread: threading.Thread | None = None
+        self._is_over = False
+        self._was_granted = False
+        self._closing = threading.Lock()
+        self._deleted = threading.Event()
+        _open.add(self)
+        threading.Thread(target=self._keep_alive, name="lockservice-keep-alive", daemon=True).start()
+
+    def _trust(self, lease_ms: int) -> float:
+        """How much of a lease a program may use. The margin leaves it time to stop."""
+        return lease_ms / 1000 * (1 - _DRIFT) - min(1, self._lease / 6)
+
+    def remaining(self) -> float:
+        """For how many seconds the session certainly lives without another reply of the cell. 0 once it is lost."""
+        sent, seconds = self._trusted
+        left = seconds - sent.elapsed()
+        if self._process != os.getpid():
+            self._is_over = True
+        elif left <= 0 and self._is_relied_on:
+            self._end("its lease may have run out")
+        return 0 if self._is_over else max(0, left)
+
+    def wait_lost(self, timeout: float | None = None) -> bool:
+        """Waits until the session is lost or closed. Returns False if the timeout came first."""
+        self._wait(lambda: False, timeout)
+        return self._is_over
+
+    def _wait(self, is_done: Callable[[], bool], timeout: float | None) -> None:
+        started = Stopwatch()
+        self.remaining()
+        if self._is_over:
+            # After a fork, a thread that is gone may hold the mutex.
+            return
+        with self._changed:
+            while True:
+                lease = self.remaining()
+                left = math.inf if timeout is None else timeout - started.elapsed()
+                if self._is_over or is_done() or left <= 0:
+                    return
+                self._changed.wait(min(left, lease or _LOOK_SECONDS, _LOOK_SECONDS))
+
+    def _rely(self) -> None:
+        """Waits until the lease is certain. It may have run out while a reply was on its way."""
+        self._wait(lambda: self.remaining() > 0, self._cell.timeout)
+        if self.remaining() == 0 and not self._is_over:
+            raise Unavailable("unavailable", "the cell does not confirm the session")
+        self._is_relied_on = True
+        self._check()
+
+    def _check(self) -> None:
+        self.remaining()
+        if self._is_over:
+            raise SessionExpired("session-expired", f"session {self.id} is lost or closed")
+
+    def request(
+        self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None, *, wait: float = 0
+    ) -> Response:
+        """Like `Client.request`, in this session."""
+        self._check()
+        headers = {**(headers or {}), "Lockservice-Session": self.id}
+        return self._cell.request(method.upper(), path, body, headers, wait=wait)
+
+    def _keep_alive(self) -> None:
+        ack, has_failed = 0, False
+        while True:
+            has_time = self.remaining() > self._lease / 2 and not has_failed
+            if self._is_over:
+                return
+            wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if has_time else 0
+            fields = {"ack": ack, "waitMs": int(wait * 1000)}
+            path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
+            try:
+                kept = self._cell.request("POST", path, fields, wait=wait, timeout=self._lease / 6, once=True).json()
+            except SessionExpired:
+                self._end("the cell has ended it")
+                return
+            except Error as error:
+                if not has_failed:
+                    log.warning("session %s is not renewed yet: %s", self.id, error)
+                has_failed = True
+                time.sleep(min(backoff(4), self._lease / 24))
+                continue
+            has_failed = False
+            self._renewed(kept, sent)
+            if kept["events"]:
+                ack = kept["events"][-1]["seq"]
+            else:
+                # A cell that does not hold keep-alives back must not get a flood of them.
+                time.sleep(0.05)
+
+    def _renewed(self, kept: dict[str, Any], sent: Stopwatch) -> None:
+        types = {event["type"] for event in kept["events"]}
+        if types & {"lock-lost", "events-dropped"}:
+            self._end("its lock was taken away")
+        with self._changed:
+            # A late reply must not hide that the lease had run out.
+            self.remaining()
+            self._trusted = (sent, self._trust(kept.get("waitedMs", 0) + kept["remainingMs"]))
+            self._was_granted |= "lock-acquired" in types
+            self._changed.notify_all()
+
+    def _end(self, why: str | None = None) -> None:
+        was_over, self._is_over = self._is_over, True
+        if why and not was_over:
+            log.warning("session %s is lost: %s", self.id, why)
+        if self._process == os.getpid():
+            with self._changed:
+                self._changed.notify_all()
+
+    def close(self) -> None:
+        """Ends the session, with its locks and ephemeral files. If the cell does not answer, a thread tries on."""
+        self._close(self._cell.timeout)
+
+    def _close(self, timeout: float) -> None:
+        self._end()
+        if self._process != os.getpid():
+            return
+        if self._closing.acquire(blocking=False):
+            try:
+                threading.Thread(target=self._delete, args=(_GRACE_SECONDS + self._lease,), daemon=True).start()
+            except RuntimeError:
+                # Some versions of Python start no thread while they exit.
+                self._delete(0)
+        self._deleted.wait(timeout)
+
+    def _delete(self, patience: float) -> None:
+        started = Stopwatch()
+        while True:
+            try:
+                self._cell.request("DELETE", f"/v1/sessions/{self.id}", None, {"Lockservice-Session": self.id})
+                break
+            except Error as error:
+                is_gone = isinstance(error, SessionExpired) or isinstance(error.__cause__, SessionExpired)
+                if is_gone or started.elapsed() >= patience:
+                    break
+                log.warning("session %s is not closed yet, so the client tries again: %s", self.id, error)
+                time.sleep(backoff(6))
+        _open.discard(self)
+        self._deleted.set()
+
+    def __enter__(self) -> Session:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()

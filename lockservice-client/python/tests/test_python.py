@@ -1,0 +1,97 @@
+"""What only this client has. The tests need a cell, which the variables of lockctl name."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import threading
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+import lockservice
+
+
+class PythonTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.client = lockservice.Client(lease=600, timeout=60)
+        self.addCleanup(self.client.close)
+        self.name = f"/ls/local/python/{self.id()}"
+
+    def waiters(self) -> int:
+        return len(self.client.request("GET", f"/v1/locks{self.name}").json()["waiters"])
+
+    def test_threads_exclude_each_other(self) -> None:
+        def add(_: int) -> None:
+            with self.client.lock(self.name + "-lock"):
+                self.client.write(self.name, str(int(self.client.read(self.name).text) + 1))
+
+        self.client.write(self.name, "0")
+        with ThreadPoolExecutor(5) as threads:
+            list(threads.map(add, range(10)))
+        self.assertEqual("10", self.client.read(self.name).text)
+
+    def test_a_child_has_no_lock_of_its_parent_and_can_take_its_own(self) -> None:
+        with self.client.lock(self.name) as held:
+            child = os.fork()
+            if child == 0:
+                status = 1
+                try:
+                    was_held = held.is_held()
+                    held.release()
+                    with self.client, self.client.lock(self.name + "-child") as own:
+                        status = int(was_held or not own.is_held())
+                finally:
+                    os._exit(status)
+            self.assertEqual(0, os.waitpid(child, 0)[1])
+            self.client.write(self.name + "-file", "", sequencer=held.sequencer)
+
+    def test_a_cancelled_task_leaves_the_queue_and_a_second_use_takes_nothing(self) -> None:
+        async def take(lock: lockservice.Lock) -> None:
+            async with lock:
+                self.fail("the lock is held")
+
+        async def run() -> None:
+            async with self.client.lock(self.name) as held:
+                waiter = asyncio.ensure_future(take(self.client.lock(self.name)))
+                while not await asyncio.to_thread(self.waiters):
+                    self.assertFalse(waiter.done())
+                waiter.cancel()
+                await asyncio.wait([waiter])
+                self.assertEqual(0, self.waiters())
+                with self.assertRaises(RuntimeError):
+                    await take(held)
+                self.assertTrue(held.is_held())
+            await held.lost()
+
+        asyncio.run(run())
+
+    def test_close_ends_an_election_only_after_the_work(self) -> None:
+        leads, leaders = threading.Event(), []
+
+        def lead(held: lockservice.Lock) -> None:
+            leads.set()
+            held.wait_lost()
+            leaders.append(observer.leader(self.name))
+
+        with lockservice.Client(timeout=60) as observer, ThreadPoolExecutor(1) as threads:
+            election = threads.submit(self.client.elect, self.name, lead, note="me")
+            self.assertTrue(leads.wait(60))
+            self.client.close()
+            self.assertIsNone(observer.leader(self.name))
+            election.result()
+        self.assertEqual(["me"], [each and each.note for each in leaders])
+
+    def test_the_leader_itself_can_close_the_client(self) -> None:
+        # A wait for its own work would take this timeout, which is longer than that of the tests.
+        client = lockservice.Client(timeout=3600)
+        client.elect(self.name, lambda _: client.close())
+        self.assertIsNone(self.client.leader(self.name))
+
+    def test_bad_settings_fail_at_once_and_show_no_secret(self) -> None:
+        for cell in ["", "host", "http://a:1,https://b:1", "http://a:99999", "https://me:secret@a:1", "http://a:1/v1"]:
+            with self.assertRaises(ValueError) as raised:
+                lockservice.Client(cell)
+            self.assertNotIn("secret", str(raised.exception))
+        self.assertRaises(ValueError, lockservice.Client, token="two words")
+        self.assertRaises(OSError, lockservice.Client, "https://a:1", authority=__file__)
+        self.assertRaises(ValueError, self.client.lock, "no/slash")
