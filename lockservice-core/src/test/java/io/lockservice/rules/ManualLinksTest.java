@@ -96,7 +96,10 @@ final class ManualLinksTest {
                 String path = ROOT.relativize(entry).toString();
                 if (Files.isDirectory(entry)) {
                     // Builds and running cells change these folders at any time.
-                    if (!entry.endsWith("target") && !path.equals("data") && !path.startsWith(".")) {
+                    if (!entry.endsWith("target")
+                            && !entry.endsWith("node_modules")
+                            && !path.equals("data")
+                            && !path.startsWith(".")) {
                         collect(entry, wanted, found);
                     }
                 } else if (wanted.matcher(path).matches()) {

@@ -1,0 +1,118 @@
+package io.lockservice.client.languages;
+
+import io.lockservice.process.Backoff;
+import io.lockservice.process.RunningProgram;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * A program that uses the client of one language. Each line of its input is a command, with tabs between the words. It runs them
+ * concurrently, and prints {@code VERB: RESULT} or {@code VERB: error CODE} for each. It ends with its input.
+ *
+ * <pre>
+ * lock NAME [WAIT_MS]            the token. Prints "lost" when the lock is lost or released
+ * remaining                      the milliseconds for which the last lock is certainly held
+ * release
+ * elect NAME                     prints "leads TOKEN NANOS", "believes TOKEN NANOS" again and again, and "stopped TOKEN"
+ * leader NAME                    the leader's note, which is its language, or "-"
+ * fenced NAME                    writes with the last sequencer, even if that lock is lost; the token and the version
+ * register SERVICE ID            with the id as a tag
+ * resolve SERVICE TAG            [ID@ADDRESS:PORT]
+ * read NAME                      the content and the version
+ * write NAME CONTENT [VERSION]   the version. "-" is that of a missing file. Repeats a write whose outcome is unknown
+ * watch NAME                     prints "seen CONTENT", or "seen -"
+ * ephemeral PATH                 sends a PUT in a new session
+ * get PATH                       the body
+ * </pre>
+ */
+final class Driver implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    final Language language;
+    final RunningProgram program;
+
+    record Settings(Duration lease, Duration timeout, Map<String, String> variables) {}
+
+    Driver(Language language, Path sources, Settings settings) throws IOException, InterruptedException {
+        this.language = language;
+        List<String> command = new ArrayList<>(language.driver(sources));
+        command.add(Long.toString(settings.lease().toMillis()));
+        command.add(Long.toString(settings.timeout().toMillis()));
+        program = new RunningProgram(Language.program(command, settings.variables()));
+    }
+
+    void send(String... words) throws IOException {
+        program.type(String.join("\t", words));
+    }
+
+    /** Sends a command, and waits for its result. An error has only its code. */
+    String ask(String... words) throws IOException, InterruptedException {
+        int earlier = results(words[0]).size();
+        send(words);
+        return awaitResult(words[0], earlier);
+    }
+
+    /** Asks again until the result is as wanted. */
+    String askUntil(Predicate<String> isWanted, String... words) throws IOException, InterruptedException {
+        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        for (Backoff backoff = new Backoff(); ; backoff.pause()) {
+            String result = ask(words);
+            if (isWanted.test(result)) {
+                return result;
+            }
+            failAfter(endNanos, "another result of " + List.of(words));
+        }
+    }
+
+    /** The result of the command with this verb that ends after {@code earlier} others. */
+    String awaitResult(String verb, int earlier) {
+        return await(verb + ": (error \\S+|.*)", earlier);
+    }
+
+    List<String> results(String verb) {
+        return program.all("^" + verb + ": (error \\S+|.*)");
+    }
+
+    /** Waits until a line has come, in whatever order with others. */
+    void awaitLine(String line) {
+        await("(" + Pattern.quote(line) + ")$", 0);
+    }
+
+    /** The first group in the line that begins with the pattern and has {@code earlier} such lines before it. */
+    String await(String regex, int earlier) {
+        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        for (Backoff backoff = new Backoff(); program.all("^" + regex).size() <= earlier; backoff.pause()) {
+            failAfter(endNanos, regex);
+        }
+        return program.all("^" + regex).get(earlier);
+    }
+
+    private void failAfter(long endNanos, String awaited) {
+        if (System.nanoTime() - endNanos >= 0 || !program.process().isAlive()) {
+            throw new AssertionError("no " + awaited + " came from " + this);
+        }
+    }
+
+    /** Ends the input, and returns the exit status. */
+    int end() throws IOException, InterruptedException {
+        program.process().getOutputStream().close();
+        return program.exitStatus();
+    }
+
+    @Override
+    public void close() {
+        program.kill();
+    }
+
+    @Override
+    public String toString() {
+        List<String> lines = program.all("^(?!believes|remaining)(.+)");
+        return language + ":\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
+    }
+}

@@ -1,0 +1,52 @@
+package io.lockservice.client.languages;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** A driver for each language. They take each step together, so that one fault of the cell serves all of them. */
+final class Drivers implements AutoCloseable {
+    private final List<Driver> all = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    interface Step {
+        void take(Driver driver) throws Exception;
+    }
+
+    Drivers(Driver.Settings settings) throws IOException, InterruptedException {
+        for (Language each : Language.values()) {
+            all.add(new Driver(each, each.sources(), settings));
+        }
+    }
+
+    List<Driver> all() {
+        return all;
+    }
+
+    void each(Step step) throws InterruptedException {
+        List<Future<Driver>> steps = new ArrayList<>();
+        for (Driver each : all) {
+            steps.add(threads.submit(() -> {
+                step.take(each);
+                return each;
+            }));
+        }
+        for (int i = 0; i < steps.size(); i++) {
+            try {
+                steps.get(i).get();
+            } catch (ExecutionException failed) {
+                throw new AssertionError(failed.getCause() + " in " + all.get(i), failed);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        all.forEach(Driver::close);
+        threads.shutdownNow();
+    }
+}

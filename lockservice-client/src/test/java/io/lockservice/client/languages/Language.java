@@ -1,0 +1,97 @@
+package io.lockservice.client.languages;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.process.Programs;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The languages that have a client, and how to run their programs. */
+enum Language {
+    PYTHON,
+    GO,
+    NODE,
+    JAVA;
+
+    /** The languages whose client is in the directory of their name. */
+    static final List<Language> SMALL = List.of(PYTHON, GO, NODE);
+
+    private static final Map<Path, String> GO_DRIVERS = new ConcurrentHashMap<>();
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    Path sources() {
+        return Path.of(toString()).toAbsolutePath();
+    }
+
+    /** The command of the driver, with the client in {@code sources}. */
+    List<String> driver(Path sources) throws IOException, InterruptedException {
+        return switch (this) {
+            case PYTHON -> List.of("env", "PYTHONPATH=" + sources, "python3", sources + "/tests/driver.py");
+            case GO -> List.of(goDriver(sources));
+            case NODE -> List.of("env", "node", sources + "/test/driver.js");
+            case JAVA ->
+                Programs.java(JavaDriver.class, System.getProperty("java.class.path"), List.of("-XX:+UseSerialGC"));
+        };
+    }
+
+    private static String goDriver(Path sources) throws IOException, InterruptedException {
+        String program = GO_DRIVERS.get(sources);
+        if (program == null) {
+            Programs.require("go", "golang-go");
+            program = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "go") + "/driver";
+            shell(sources, Map.of(), "go build -buildvcs=false -o '" + program + "' ./internal/driver");
+            GO_DRIVERS.put(sources, program);
+        }
+        return program;
+    }
+
+    /** Python and Node come from the directory in the variable OLDEST_RUNTIMES, if that is set. No tool may download anything. */
+    static ProcessBuilder program(List<String> command, Map<String, String> variables) {
+        ProcessBuilder program = new ProcessBuilder(command).redirectErrorStream(true);
+        Map<String, String> environment = program.environment();
+        environment.keySet().removeIf(name -> name.startsWith("LOCKSERVICE_"));
+        String oldest = environment.get("OLDEST_RUNTIMES");
+        if (oldest != null) {
+            environment.put("PATH", oldest + File.pathSeparator + environment.get("PATH"));
+        }
+        environment.putAll(Map.of(
+                "PYTHONUTF8", "1",
+                "PYTHONDONTWRITEBYTECODE", "1",
+                "PIP_NO_INDEX", "1",
+                // pip reads this the wrong way round: 0 lets it build with the setuptools that it has.
+                "PIP_NO_BUILD_ISOLATION", "0",
+                "GOPROXY", "off",
+                "GOCACHE", Path.of("target", "go-cache").toAbsolutePath().toString(),
+                "npm_config_offline", "true"));
+        environment.putAll(variables);
+        return program;
+    }
+
+    /** Runs a script that must succeed, and returns its output. */
+    static String shell(Path directory, Map<String, String> variables, String script)
+            throws IOException, InterruptedException {
+        Path log = Files.createTempFile(Path.of("target"), "shell", ".log");
+        Process process = Programs.start(
+                program(List.of("bash", "-ec", script), variables).directory(directory.toFile()), log);
+        try {
+            process.getOutputStream().close();
+            int status = process.waitFor();
+            String output = Files.readString(log);
+            assertEquals(0, status, script + "\n" + output);
+            return output;
+        } finally {
+            Programs.kill(process);
+            Files.delete(log);
+        }
+    }
+}

@@ -1,0 +1,457 @@
+package io.lockservice.client.languages;
+
+import static io.lockservice.client.testkit.LockServiceCell.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.PercentText;
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.process.Backoff;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Programs;
+import io.lockservice.server.FreePorts;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What every client does when the cell, the network or the program itself fails. */
+@Tag("alone")
+@EnabledOnOs(OS.LINUX)
+class ScenariosTest {
+    /** Whatever ends within a test with this lease was given back. */
+    private static final Duration LONG = Duration.ofMinutes(10);
+
+    private static final Duration SHORT = Duration.ofSeconds(4);
+    private static final Duration PATIENT = Duration.ofSeconds(60);
+
+    private static CellProcesses cell;
+    private static LockServiceClient operator;
+    private static int tests;
+
+    private final Map<Language, String> tokens = new ConcurrentHashMap<>();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        cell = new CellProcesses(directory, "-XX:+UseSerialGC");
+        cell.configure("http: {allowedHosts: [cell]}");
+        cell.startAll();
+        operator = LockServiceClient.connect(ClientOptions.of(cell.urls()).operationTimeoutMs(PATIENT.toMillis()));
+    }
+
+    @AfterAll
+    static void stop() {
+        operator.close();
+        cell.close();
+    }
+
+    @BeforeEach
+    void awaitCell() throws InterruptedException {
+        tests++;
+        cell.awaitAllReady();
+    }
+
+    private static Drivers drivers(String urls, Duration lease, Duration timeout) throws Exception {
+        return new Drivers(new Driver.Settings(lease, timeout, Map.of("LOCKSERVICE_CELL", urls)));
+    }
+
+    private static Drivers drivers(Duration lease) throws Exception {
+        return drivers(String.join(",", cell.urls()), lease, PATIENT);
+    }
+
+    /** A name of this test and driver, with characters that need encoding. */
+    private static String name(Driver driver, String leaf) {
+        return "/ls/local/" + tests + " ü+%20?#&/" + driver.language + "/" + leaf;
+    }
+
+    private static String path(String route, Driver driver, String leaf) {
+        return "/v1/" + route + PercentText.encode(name(driver, leaf));
+    }
+
+    private static String service() {
+        return "service-" + tests;
+    }
+
+    private static JsonNode get(String path) {
+        return await(operator.execute(Operation.get(path))).json();
+    }
+
+    private static boolean exists(String path) {
+        try {
+            get(path);
+            return true;
+        } catch (LockServiceException refusal) {
+            assertEquals("no-such-node", refusal.code());
+            return false;
+        }
+    }
+
+    private static void put(Driver driver, String content) {
+        await(operator.execute(
+                Operation.put(path("files", driver, "file") + "?parents=true").withBody(Buffer.buffer(content))));
+    }
+
+    private static void until(String what, BooleanSupplier isSo) {
+        long endNanos = System.nanoTime() + PATIENT.toNanos();
+        for (Backoff backoff = new Backoff(); !isSo.getAsBoolean(); backoff.pause()) {
+            assertTrue(System.nanoTime() - endNanos < 0, what);
+        }
+    }
+
+    private void lock(Driver driver) throws Exception {
+        tokens.put(driver.language, driver.ask("lock", name(driver, "lock")));
+        assertTrue(token(driver) > 0);
+    }
+
+    private long token(Driver driver) {
+        return Long.parseLong(tokens.getOrDefault(driver.language, "0"));
+    }
+
+    private static void watch(Driver driver) throws IOException {
+        driver.send("watch", name(driver, "file"));
+        driver.await("(seen) ", 0);
+    }
+
+    private static void leadAndRegister(Driver driver) throws Exception {
+        assertEquals("ok", driver.ask("register", service(), driver.language.toString()));
+        driver.send("elect", name(driver, "election"));
+        driver.await("leads (\\d+)", 0);
+    }
+
+    private static boolean isRegistered(Driver driver) {
+        return !get("/v1/services/" + service() + "?tag=" + driver.language)
+                .get("instances")
+                .isEmpty();
+    }
+
+    /** Waits until a driver leads with a token that the cell has issued after {@code token}. */
+    private static void awaitLeadingAfter(Driver driver, long token) {
+        until(
+                "it leads again",
+                () -> driver.program.all("^leads (\\d+)").stream().anyMatch(each -> Long.parseLong(each) > token));
+    }
+
+    private static long newestToken(Driver driver) {
+        List<String> all = driver.program.all("^leads (\\d+)");
+        return Long.parseLong(all.get(all.size() - 1));
+    }
+
+    @Test
+    void filesServicesAndSessionsWorkAndAProgramThatEndsGivesEverythingBack() throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                String file = name(driver, "file");
+                assertEquals("error no-such-node", driver.ask("read", file));
+                watch(driver);
+                driver.awaitLine("seen -");
+                String first = driver.ask("write", file, "größe", "-");
+                driver.awaitLine("seen größe");
+                assertEquals("größe " + first, driver.ask("read", file));
+                assertEquals("error generation-mismatch", driver.ask("write", file, "again", "-"));
+                String second = driver.ask("write", file, "swapped", first);
+                assertEquals("error generation-mismatch", driver.ask("write", file, "late", first));
+                assertEquals("swapped " + second, driver.ask("read", file));
+                driver.awaitLine("seen swapped");
+                await(operator.execute(Operation.delete(path("nodes", driver, "file"))));
+                driver.await("(seen -)", 1);
+                assertEquals("error content-too-large", driver.ask("write", file, "x".repeat(300_000)));
+                assertEquals("error bad-request", driver.ask("get", "/v1/cell?unknown=1"));
+
+                assertEquals("-", driver.ask("leader", name(driver, "election")));
+                leadAndRegister(driver);
+                assertEquals(driver.language.toString(), driver.ask("leader", name(driver, "election")));
+                assertEquals("ok", driver.ask("ephemeral", path("files", driver, "own") + "?ephemeral=true"));
+                lock(driver);
+                // 84 % of the lease allow for drift. Java has the second for stopping only in elections.
+                long trustedMs = LONG.toMillis() * 84 / 100 - (driver.language == Language.JAVA ? 0 : 1_000);
+                assertTrue(Long.parseLong(driver.ask("remaining")) <= trustedMs);
+            });
+            drivers.each(driver -> driver.askUntil("[go@10.0.0.7:8080]"::equals, "resolve", service(), "go"));
+            drivers.each(driver -> {
+                assertEquals(0, driver.end());
+                for (String leaf : List.of("lock", "election", "own")) {
+                    assertFalse(exists(path("nodes", driver, leaf)), leaf);
+                }
+                assertFalse(isRegistered(driver));
+            });
+        }
+    }
+
+    @Test
+    void oneLockPassesThroughAllLanguagesInTheOrderOfItsQueue() throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            Driver holder = drivers.all().get(0);
+            String lock = name(holder, "lock");
+            String queue = path("locks", holder, "lock");
+            lock(holder);
+            drivers.each(driver -> {
+                assertEquals("error lock-held", driver.ask("lock", lock, "0"));
+                assertEquals("error lock-held", driver.ask("lock", lock, "300"));
+            });
+            until("nobody waits", () -> get(queue).get("waiters").isEmpty());
+            List<Driver> waiters = new ArrayList<>(drivers.all());
+            Collections.reverse(waiters);
+            for (Driver each : waiters) {
+                each.send("lock", lock);
+                until("it waits", () -> get(queue).get("waiters").size() > waiters.indexOf(each));
+            }
+            long token = token(holder);
+            for (Driver each : waiters) {
+                int earlier = each.results("lock").size();
+                assertEquals("ok", holder.ask("release"));
+                holder.awaitLine("lost");
+                long next = Long.parseLong(each.awaitResult("lock", earlier));
+                assertTrue(next > token);
+                token = next;
+                holder = each;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"KILL", "STOP"})
+    void aLockOutlastsTheLeaderOfTheCell(String signal) throws Exception {
+        int leader = cell.awaitLeader(0);
+        List<String> leaderFirst = new ArrayList<>(List.of(cell.urls()));
+        Collections.swap(leaderFirst, 0, leader - 1);
+        try (Drivers drivers = drivers(String.join(",", leaderFirst), Duration.ofSeconds(30), PATIENT)) {
+            drivers.each(driver -> {
+                lock(driver);
+                watch(driver);
+            });
+            cell.signal(leader, signal);
+            drivers.each(driver -> {
+                String version = driver.ask("write", name(driver, "file"), "after", "-");
+                assertTrue(version.endsWith(".1\""), version);
+                driver.awaitLine("seen after");
+                awaitRenewal(driver);
+                assertTrue(driver.ask("fenced", name(driver, "fenced")).startsWith(token(driver) + " "));
+                assertEquals(List.of(), driver.program.all("^(lost)"));
+            });
+        } finally {
+            cell.kill(leader);
+            cell.start(leader);
+        }
+    }
+
+    /** Waits until the lease has more time left than a moment before. */
+    static void awaitRenewal(Driver driver) throws Exception {
+        long[] before = {Long.MAX_VALUE};
+        driver.askUntil(
+                remaining -> {
+                    boolean hasGrown = Long.parseLong(remaining) > before[0];
+                    before[0] = Long.parseLong(remaining);
+                    return hasGrown;
+                },
+                "remaining");
+    }
+
+    @Test
+    void aPausedProgramHearsOfItsLossAndComesBack() throws Exception {
+        try (Drivers drivers = drivers(SHORT)) {
+            drivers.each(driver -> {
+                leadAndRegister(driver);
+                lock(driver);
+                driver.program.signal("STOP");
+                until("its lock is free", () -> !exists(path("nodes", driver, "lock")));
+                until("it does not lead", () -> !exists(path("nodes", driver, "election")));
+                until("it is not registered", () -> !isRegistered(driver));
+                long led = newestToken(driver);
+                driver.program.signal("CONT");
+                driver.awaitLine("lost");
+                driver.awaitLine("stopped " + led);
+                awaitLeadingAfter(driver, led);
+                until("it is registered again", () -> isRegistered(driver));
+
+                await(operator.execute(Operation.delete("/v1/services/" + service() + "/" + driver.language)));
+                until("it replaces an entry that is gone", () -> isRegistered(driver));
+            });
+        }
+    }
+
+    @Test
+    void aWriteWhoseReplyIsLostRunsOnce() throws Exception {
+        try (Relay relay = new Relay(cell.urls());
+                Drivers drivers = drivers(relay.urls(), LONG, PATIENT)) {
+            relay.set(Relay.Fault.FIRST_REPLIES_LOST);
+            drivers.each(driver -> {
+                String version = driver.ask("write", name(driver, "file"), "once", "-");
+                assertTrue(version.endsWith(".1\""), version);
+                assertEquals("once " + version, driver.ask("read", name(driver, "file")));
+                lock(driver);
+                assertEquals("ok", driver.ask("release"));
+                assertFalse(exists(path("nodes", driver, "lock")));
+            });
+        }
+    }
+
+    @Test
+    void anUnknownOutcomeHasItsOwnErrorAndAReleaseIsRetried() throws Exception {
+        Relay relay = new Relay(cell.urls());
+        try (relay;
+                Drivers drivers = drivers(relay.urls(), LONG, Duration.ofSeconds(3))) {
+            drivers.each(driver -> driver.askUntil(token -> !token.startsWith("error"), "lock", name(driver, "lock")));
+            relay.set(Relay.Fault.REPLIES_LOST);
+            drivers.each(driver ->
+                    assertEquals("error outcome-unknown", driver.ask("write", name(driver, "file"), "once", "-")));
+
+            relay.set(Relay.Fault.DELETIONS_REFUSED);
+            drivers.each(driver -> {
+                String version = driver.askUntil(
+                        result -> !result.equals("error outcome-unknown"), "write", name(driver, "file"), "once", "-");
+                assertTrue(version.endsWith(".1\""), version);
+                driver.ask("release");
+                assertEquals("0", driver.ask("remaining"));
+                assertTrue(exists(path("nodes", driver, "lock")));
+            });
+            relay.set(Relay.Fault.NONE);
+            drivers.each(driver -> until("the lock is free", () -> !exists(path("nodes", driver, "lock"))));
+
+            relay.close();
+            drivers.each(driver -> assertEquals("error unavailable", driver.ask("read", name(driver, "file"))));
+        }
+    }
+
+    @Test
+    void aForcedReleaseEndsALockAndALeadership() throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                lock(driver);
+                await(operator.execute(Operation.delete(path("locks", driver, "lock") + "?force=true")));
+                driver.awaitLine("lost");
+                assertEquals("0", driver.ask("remaining"));
+                assertEquals("error sequencer-invalid", driver.ask("fenced", name(driver, "fenced")));
+
+                leadAndRegister(driver);
+                long led = newestToken(driver);
+                await(operator.execute(Operation.delete(path("locks", driver, "election") + "?force=true")));
+                driver.awaitLine("stopped " + led);
+                awaitLeadingAfter(driver, led);
+            });
+        }
+    }
+
+    @Test
+    void aLockOutlastsAReplicaBehindNginx(@TempDir Path directory) throws Exception {
+        String address = "127.0.0.1:" + FreePorts.take(1).get(0);
+        String manual = Files.readString(Path.of("../docs/running/proxy.md"));
+        String printed = manual.split("```nginx\n", -1)[1].split("```", -1)[0].replace("8081", address);
+        for (int id : CellProcesses.ALL) {
+            printed =
+                    printed.replace("10.77.0." + id + ":7301", cell.uri(id, "").getAuthority());
+        }
+        Files.writeString(directory.resolve("nginx.conf"), """
+                daemon off; master_process off; pid nginx.pid; events {}
+                http {
+                    access_log off;
+                    client_body_temp_path a; proxy_temp_path b; fastcgi_temp_path c; uwsgi_temp_path d; scgi_temp_path e;
+                    %s
+                }""".formatted(printed));
+        String nginx = Programs.require("nginx", "nginx-light").toString();
+        Process proxy = Programs.start(
+                List.of(nginx, "-p", directory.toString(), "-c", "nginx.conf", "-e", "error.log"),
+                directory.resolve("nginx.out"));
+        int leader = cell.awaitLeader(0);
+        try (Drivers drivers = drivers("http://" + address, Duration.ofSeconds(30), PATIENT)) {
+            drivers.each(driver -> {
+                lock(driver);
+                watch(driver);
+            });
+            cell.kill(leader);
+            drivers.each(driver -> {
+                String first = driver.ask("write", name(driver, "file"), "first", "-");
+                assertTrue(driver.ask("write", name(driver, "file"), "second", first)
+                        .endsWith(".2\""));
+                driver.awaitLine("seen second");
+                awaitRenewal(driver);
+                assertTrue(driver.ask("fenced", name(driver, "fenced")).startsWith(token(driver) + " "));
+                assertEquals("ok", driver.ask("release"));
+                assertFalse(exists(path("nodes", driver, "lock")));
+            });
+        } finally {
+            Programs.kill(proxy);
+            cell.kill(leader);
+            cell.start(leader);
+        }
+    }
+
+    @Test
+    void aWatchGoesOnInACellThatWasCreatedAgain(@TempDir Path directory) throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                // The new cell stays below these revisions.
+                for (int i = 0; i < 10; i++) {
+                    put(driver, "old");
+                }
+                watch(driver);
+            });
+            loseAllData(directory);
+            cell.startAll();
+            drivers.each(driver -> {
+                driver.awaitLine("seen -");
+                put(driver, "new");
+                driver.awaitLine("seen new");
+            });
+        }
+    }
+
+    private static void loseAllData(Path directory) throws Exception {
+        cell.kill(CellProcesses.ALL);
+        for (int id : CellProcesses.ALL) {
+            Files.move(cell.data(id), directory.resolve("lost-" + id));
+        }
+    }
+
+    @Test
+    void afterARestoreLocksAreLostAndEverythingElseComesBack(@TempDir Path directory) throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                leadAndRegister(driver);
+                lock(driver);
+                put(driver, "saved");
+            });
+            Path backup = directory.resolve("backup");
+            String url = cell.uri(1, "/v1/cell/checkpoint").toString();
+            assertEquals(
+                    0,
+                    Programs.run(List.of("curl", "-sSf", "-o", backup.toString(), url))
+                            .status());
+            drivers.each(driver -> {
+                put(driver, "not saved");
+                watch(driver);
+            });
+            loseAllData(directory);
+            assertEquals(0, cell.restore(1, backup));
+            cell.startAll();
+            drivers.each(driver -> {
+                driver.awaitLine("lost");
+                driver.awaitLine("seen saved");
+                awaitLeadingAfter(driver, token(driver));
+                until("it is registered again", () -> isRegistered(driver));
+                assertTrue(driver.ask("fenced", name(driver, "fenced")).startsWith(newestToken(driver) + " "));
+            });
+        }
+    }
+}

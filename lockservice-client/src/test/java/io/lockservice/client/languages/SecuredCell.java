@@ -1,0 +1,92 @@
+package io.lockservice.client.languages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.certs.CertificateDirectory;
+import io.lockservice.client.certs.Subject;
+import io.lockservice.process.Backoff;
+import io.lockservice.process.CellProcesses;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/** A replica with TLS that accepts only client certificates and JWTs. Both prove the principal {@code app}. */
+final class SecuredCell implements AutoCloseable {
+    private static final Base64.Encoder BASE_64 = Base64.getUrlEncoder().withoutPadding();
+
+    private final CellProcesses cell;
+    private final CertificateDirectory certificates;
+    private final KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+    private final Path token;
+
+    SecuredCell(Path directory) throws IOException, GeneralSecurityException {
+        token = directory.resolve("app.token");
+        certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(30));
+        certificates.add(List.of(Subject.replica(1, List.of("127.0.0.1")), Subject.client("app")));
+        String key = Base64.getEncoder().encodeToString(keys.getPublic().getEncoded());
+        Files.writeString(
+                directory.resolve("login.pem"), "-----BEGIN PUBLIC KEY-----\n" + key + "\n-----END PUBLIC KEY-----\n");
+        cell = new CellProcesses(directory, "-XX:+UseSerialGC");
+        cell.members(1);
+        cell.configure("""
+                tls: {certificate: certs/replica-1.pem, key: certs/replica-1.key, authority: certs/authority.pem, http: true}
+                security:
+                  jwt: {keys: login.pem, issuer: login, audience: lockservice, leewayMs: 0}""");
+        cell.start(1);
+        for (Backoff backoff = new Backoff(); !cell.log(1).contains(" answers at "); backoff.pause()) {
+            assertTrue(cell.process(1).isAlive(), cell.log(1));
+        }
+    }
+
+    String url() {
+        return "https://" + cell.uri(1, "").getAuthority();
+    }
+
+    Map<String, String> withCertificate() {
+        return with("LOCKSERVICE_CERTIFICATE", certificates.certificate("app"));
+    }
+
+    Map<String, String> withTokenFile() {
+        return with("LOCKSERVICE_BEARER_TOKEN_FILE", token);
+    }
+
+    private Map<String, String> with(String variable, Path file) {
+        String authority = certificates.authority().toString();
+        return Map.of("LOCKSERVICE_CELL", url(), "LOCKSERVICE_AUTHORITY", authority, variable, file.toString());
+    }
+
+    /** Replaces the token by one that expires after this time, which may be negative. */
+    synchronized void issueToken(Duration life) throws IOException, GeneralSecurityException {
+        long expiry = Instant.now().plus(life).getEpochSecond();
+        String signed = encoded(JsonObject.of("alg", "EdDSA")) + "."
+                + encoded(JsonObject.of("iss", "login", "aud", "lockservice", "sub", "app", "exp", expiry));
+        Signature signature = Signature.getInstance("Ed25519");
+        signature.initSign(keys.getPrivate());
+        signature.update(signed.getBytes(UTF_8));
+        Path next = Files.writeString(
+                token.resolveSibling("next.token"), signed + "." + BASE_64.encodeToString(signature.sign()) + "\n");
+        Files.move(next, token, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static String encoded(JsonObject json) {
+        return BASE_64.encodeToString(json.encode().getBytes(UTF_8));
+    }
+
+    @Override
+    public void close() {
+        cell.killAll();
+    }
+}

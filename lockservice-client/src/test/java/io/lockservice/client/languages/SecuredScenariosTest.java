@@ -1,0 +1,158 @@
+package io.lockservice.client.languages;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The clients on a secured cell, and the manual's programs as a reader installs and runs them. */
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class SecuredScenariosTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Duration LEASE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static SecuredCell cell;
+    private static Path packages;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cell = new SecuredCell(directory);
+        packages = directory.resolve("packages");
+        Language.shell(ROOT, Map.of(), "config/packages/clients '" + packages + "'");
+    }
+
+    @AfterAll
+    static void stop() {
+        cell.close();
+    }
+
+    @Test
+    void aLockOutlastsATokenThatHasExpiredAndIsRenewed() throws Exception {
+        Duration brief = Duration.ofSeconds(3);
+        cell.issueToken(brief);
+        try (Drivers drivers = new Drivers(new Driver.Settings(Duration.ofSeconds(40), brief, cell.withTokenFile()))) {
+            // A driver that starts slowly must not leave the others without a valid token while they hold locks.
+            drivers.each(driver -> {
+                do {
+                    cell.issueToken(brief);
+                } while (driver.ask("get", "/v1/whoami").startsWith("error"));
+            });
+            drivers.each(driver -> {
+                do {
+                    cell.issueToken(brief);
+                } while (driver.ask(
+                                "lock",
+                                "/ls/local/" + driver.language
+                                        + driver.results("lock").size(),
+                                "0")
+                        .startsWith("error"));
+            });
+            drivers.each(driver -> driver.askUntil("error unauthenticated"::equals, "get", "/v1/whoami"));
+            cell.issueToken(Duration.ofHours(1));
+            drivers.each(driver -> {
+                driver.askUntil(written -> !written.startsWith("error"), "fenced", "/ls/local/fenced");
+                ScenariosTest.awaitRenewal(driver);
+                assertEquals(List.of(), driver.program.all("^(lost)"));
+            });
+        }
+    }
+
+    @Test
+    void anExpiredTokenIsRefusedUntilTheFileHasANewOne() throws Exception {
+        cell.issueToken(Duration.ofHours(-1));
+        try (Drivers drivers = new Drivers(new Driver.Settings(LEASE, TIMEOUT, cell.withTokenFile()))) {
+            drivers.each(driver -> assertEquals("error unauthenticated", driver.ask("lock", "/ls/local/refused")));
+            cell.issueToken(Duration.ofHours(1));
+            drivers.each(driver -> driver.askUntil(who -> who.contains("\"principal\":\"app\""), "get", "/v1/whoami"));
+        }
+    }
+
+    @Test
+    void aCertificateOfAnUnknownAuthorityIsRefusedAtOnce() throws Exception {
+        Driver.Settings settings =
+                new Driver.Settings(LEASE, Duration.ofMinutes(5), Map.of("LOCKSERVICE_CELL", cell.url()));
+        for (Language each : Language.SMALL) {
+            try (Driver driver = new Driver(each, each.sources(), settings)) {
+                assertEquals("error unavailable", driver.ask("write", "/ls/local/secret", "secret"));
+                assertTrue(driver.toString().contains("certificate"), driver::toString);
+            }
+        }
+    }
+
+    /** What only one language has, such as forks and cancellation, is tested in that language. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"cd python; python3 -m unittest tests/test_python.py", "cd node; node --test test/node.test.js"})
+    void theTestsOfALanguagePass(String command) throws Exception {
+        Language.shell(Path.of("."), cell.withCertificate(), command);
+    }
+
+    private static List<String> blocks(Language language, String kind) throws IOException {
+        String page = Files.readString(ROOT.resolve("docs/using/" + language + ".md"));
+        return Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$")
+                .matcher(page)
+                .results()
+                .filter(block -> block.group(1).equals(kind))
+                .map(block -> block.group(2))
+                .toList();
+    }
+
+    /** A page has the commands for a checkout and for a package first. Each program is followed by what it prints. */
+    @ParameterizedTest
+    @CsvSource({
+        "PYTHON, python, main.py, python3 -m venv --without-pip --system-site-packages venv; . venv/bin/activate, venv/bin/python -W error main.py",
+        "GO, go, main.go, go mod init example.invalid/app, go run .",
+        "NODE, js, main.mjs, npm init --yes, node main.mjs"
+    })
+    void thePageInstallsAndRunsAsPrinted(
+            Language language, String kind, String file, String prepare, String run, @TempDir Path directory)
+            throws Exception {
+        // pip leaves its files in the sources.
+        Path checkout = Files.createDirectories(directory.resolve("checkout/lockservice-client"));
+        Language.shell(
+                Path.of("."), Map.of(), "tar -c --exclude node_modules " + language + " | tar -xC '" + checkout + "'");
+        Map<String, String> variables = new HashMap<>(cell.withCertificate());
+        variables.put("CHECKOUT", directory.resolve("checkout").toString());
+        variables.put("PACKAGES", packages.toString());
+        variables.put("GOMODCACHE", directory.resolve("go").toString());
+        variables.put("GOFLAGS", "-modcacherw");
+        List<String> programs = blocks(language, kind);
+        List<String> outputs = blocks(language, "text");
+        assertFalse(programs.isEmpty());
+        assertEquals(programs.size(), outputs.size());
+        for (int way = 0; way < 2; way++) {
+            Path project = Files.createDirectory(directory.resolve("project-" + way));
+            Files.writeString(project.resolve(file), programs.get(0));
+            Language.shell(
+                    project, variables, prepare + "\n" + blocks(language, "").get(way));
+            for (int i = 0; i < (way == 0 ? 1 : programs.size()); i++) {
+                Files.writeString(project.resolve(file), programs.get(i));
+                assertEquals(withoutTokens(outputs.get(i)), withoutTokens(Language.shell(project, variables, run)));
+            }
+        }
+    }
+
+    private static String withoutTokens(String output) {
+        return output.replaceAll("token \\d+", "token");
+    }
+}
