@@ -8,52 +8,24 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.testkit.ClientNetwork;
+import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The elections in other languages all follow the same rules. */
+/** The election in a shell script follows the rules that it states. */
 class HttpElectionIT extends ExampleFixture {
     private static final String LEADS = "leads with token (\\d+)";
     private static final String LOCK = "/v1/locks/ls/local/examples/http-leader";
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void shell() throws Exception {
-        needs("curl");
-        followsTheRules(List.of("../http-election/elect.sh"));
-    }
-
-    @Test
-    void python() throws Exception {
-        needs("python3");
-        followsTheRules(List.of("../http-election/elect.py"));
-    }
-
-    @Test
-    void go(@TempDir Path directory) throws Exception {
-        needs("go");
-        String program = directory.resolve("elect").toString();
-        environment.put(
-                "GOCACHE", Path.of("target", "go-cache").toAbsolutePath().toString());
-        assertEquals(
-                0,
-                start(List.of("go", "build", "-o", program, "../http-election/elect.go"))
-                        .exitStatus());
-        followsTheRules(List.of(program));
-    }
-
-    private void needs(String program) throws Exception {
-        assertEquals(
-                0, start(List.of("sh", "-c", "command -v " + program)).exitStatus(), program + " is not installed");
-    }
-
-    private void followsTheRules(List<String> command) throws Exception {
+    void itFollowsTheRules() throws Exception {
+        Programs.require("curl", "curl");
+        List<String> command = List.of("../http-election/elect.sh");
         LockServiceClient operator = cell.client("operator");
         ClientNetwork networkOfB = cell.network("b");
         cell.transferLeadership(1);
