@@ -334,6 +334,8 @@ public final class Replica {
         } else if (input instanceof Input.CheckpointInstalled installed) {
             if (checkpoints.install(installed, nowNanos)) {
                 elapsed.forget();
+                // Events from before the checkpoint would be reported after it, with a gap behind them.
+                happened.clear();
                 outbox.add(new Effect.Happened(List.of(), true));
                 digests.installed();
             }
