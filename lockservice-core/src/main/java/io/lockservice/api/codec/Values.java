@@ -14,6 +14,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
@@ -200,7 +201,7 @@ public final class Values {
             throw Fields.unknown("form of a stat", bits);
         }
         boolean hasTimes = (bits & HAS_TIMES) != 0;
-        return new Stat(
+        Stat stat = new Stat(
                 name,
                 kind,
                 (bits & EPHEMERAL) != 0,
@@ -219,6 +220,10 @@ public final class Values {
                 hasTimes ? in.number() : 0,
                 hasTimes ? principal(in) : null,
                 (bits & HAS_LEDGER) == 0 ? null : LedgerFields.ledger(in));
+        if (hasTimes && stat.modifiedAt() == 0) {
+            throw new WireException("a stat that announces its times has none");
+        }
+        return stat;
     }
 
     /** Writes a principal, or null. The anonymous one is common, so it takes no text. */

@@ -15,6 +15,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +46,8 @@ final class AnyValue {
     static <T> List<byte[]> encoded(Class<T> type, Function<T, byte[]> encode, Function<byte[], T> decode) {
         AnyValue values = new AnyValue();
         List<byte[]> examples = new ArrayList<>();
-        Set<Class<?>> kinds = kindsOf(type).collect(Collectors.toSet());
+        // The hash of a class differs from run to run, and with it the order of a hash set.
+        Set<Class<?>> kinds = kindsOf(type).collect(Collectors.toCollection(LinkedHashSet::new));
         Set<Class<?>> made = new HashSet<>();
         for (int round = 0; round < ROUNDS; round++) {
             for (Class<?> kind : kinds) {

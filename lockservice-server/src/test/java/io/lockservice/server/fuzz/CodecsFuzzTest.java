@@ -1,6 +1,7 @@
 package io.lockservice.server.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
@@ -16,6 +17,7 @@ import io.lockservice.replica.MessageCodec;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,15 @@ class CodecsFuzzTest {
                     return out.toBytes();
                 },
                 bytes -> whole(bytes, MessageCodec::read));
+    }
+
+    @Test
+    void aStatWithTimesThatWouldNotBeWrittenAgainIsRefused() {
+        byte[] message = HexFormat.of()
+                .parseHex(
+                        "0300808080808080808080010000ffffffffffffffffff01ffffffff07040e0002020000070007ffffffffffffffff7f"
+                                + "ffffffffffffffff01030000ffffffffffffffffff0180808080808080808000010001");
+        assertThrows(WireException.class, () -> whole(message, MessageCodec::read));
     }
 
     @Test
