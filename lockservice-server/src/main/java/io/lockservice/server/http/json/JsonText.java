@@ -7,6 +7,9 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -40,25 +43,40 @@ public final class JsonText {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return written.text;
+        return written.text();
     }
 
-    /** Collects the output of the generator, which arrives in chunks of up to 8,000 bytes. */
+    /**
+     * Collects the output of the generator, which arrives in chunks of up to 8,000 bytes. A buffer that doubled for them would need several
+     * contiguous pieces of megabytes, which a small heap may not have.
+     */
     private static final class Written extends OutputStream {
-        private Buffer text = Buffer.buffer();
+        private Buffer first = Buffer.buffer();
+        private final List<byte[]> later = new ArrayList<>(0);
+        private int length;
 
         @Override
         public void write(int each) {
-            text.appendByte((byte) each);
+            write(new byte[] {(byte) each}, 0, 1);
         }
 
         @Override
-        public void write(byte[] bytes, int from, int length) {
-            if (text.length() == 0) {
-                // Gives the buffer the size of the first chunk, which is usually the only one.
-                text = Buffer.buffer(length);
+        public void write(byte[] bytes, int from, int count) {
+            if (length == 0) {
+                first = Buffer.buffer(count).appendBytes(bytes, from, count);
+            } else {
+                later.add(Arrays.copyOfRange(bytes, from, from + count));
             }
-            text.appendBytes(bytes, from, length);
+            length += count;
+        }
+
+        Buffer text() {
+            if (later.isEmpty()) {
+                return first;
+            }
+            Buffer whole = Buffer.buffer(length).appendBuffer(first);
+            later.forEach(whole::appendBytes);
+            return whole;
         }
     }
 
