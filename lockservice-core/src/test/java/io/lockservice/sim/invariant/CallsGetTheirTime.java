@@ -4,17 +4,22 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
+import io.lockservice.replica.Message;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
 import io.lockservice.wire.Feature;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * No client gets the answer that there is no leader before its call has timed out. This also holds if the call waited
  * while so many others were executed that the cell no longer knows whether it was executed. After a stall, a call may
  * have arrived at any time since the last step.
+ *
+ * <p>The exception is a call that was executed, whose answer was lost, and whose outcome the cell has forgotten since.
  */
 public final class CallsGetTheirTime implements Observer {
     private static final long STOPPED_NANOS = 250_000_000;
@@ -25,8 +30,12 @@ public final class CallsGetTheirTime implements Observer {
     /** By replica and call: when the call times out, on the replica's clock. */
     private final Map<Integer, Map<Long, Long>> deadlines = new HashMap<>();
 
+    /** By replica: its calls for which a leader has sent the outcome. */
+    private final Map<Integer, Set<Long>> executed = new HashMap<>();
+
     @Override
     public void crashed(Host host) {
+        executed.remove(host.id());
         deadlines.remove(host.id());
         steppedNanos.remove(host.id());
     }
@@ -43,10 +52,18 @@ public final class CallsGetTheirTime implements Observer {
             }
         }
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Respond respond) {
+            if (effect instanceof Effect.Send send
+                    && send.message() instanceof Message.ForwardAnswer sent
+                    && (!(sent.answer().reply() instanceof Reply.Failed refused)
+                            || refused.problem().code().kept())) {
+                executed.computeIfAbsent(send.to(), id -> new HashSet<>()).add(sent.callId());
+            } else if (effect instanceof Effect.Respond respond) {
+                boolean wasExecuted = executed.computeIfAbsent(host.id(), id -> new HashSet<>())
+                        .remove(respond.callId());
                 Long deadline = open.remove(respond.callId());
                 boolean isGivenUp = respond.answer().reply() instanceof Reply.Failed failed
                         && failed.problem().code() == ProblemCode.NO_LEADER
+                        && !(wasExecuted && failed.problem().detail().contains("no longer known"))
                         // Version 1 cannot send a call again under a new number, and gets this code instead.
                         && Feature.RENUMBERING.isKnownTo(host.version());
                 Violation.unless(
