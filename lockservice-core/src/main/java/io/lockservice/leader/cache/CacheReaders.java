@@ -1,6 +1,7 @@
 package io.lockservice.leader.cache;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
@@ -127,9 +128,19 @@ public final class CacheReaders {
     /** The directories above change only because of these nodes. */
     private boolean mayReadAny(WriteSet writeSet, String principal) {
         return writeSet.roots().stream().anyMatch(name -> state.mayRead(name, principal))
+                || writeSet.roots().stream().anyMatch(name -> seesCreationOfSecret(name, principal))
                 || writeSet.parts().stream()
                         .map(Part::name)
                         .anyMatch(name -> isBelowARoot(name, writeSet) && state.mayRead(name, principal));
+    }
+
+    /** Nobody may read the headers of a check before they exist, but the readers of their directory may have cached its stat. */
+    private boolean seesCreationOfSecret(Name name, String principal) {
+        Name directory = name.parent();
+        return InstanceMark.of(name) == InstanceMark.HEADERS
+                && directory != null
+                && state.stat(name) == null
+                && state.mayRead(directory, principal);
     }
 
     private static boolean isBelowARoot(Name name, WriteSet writeSet) {
