@@ -236,6 +236,17 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    void aNewExportIsPrivateAndAnExistingDirectoryKeepsItsMode() throws IOException {
+        put("password", "secret");
+        run(exporting()).succeeded();
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(out())));
+
+        Files.setPosixFilePermissions(out(), PosixFilePermissions.fromString("rwxr-x---"));
+        run(exporting()).succeeded();
+        assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(out())));
+    }
+
+    @Test
     void anExportWritesThroughNoLink() throws IOException {
         local("outside");
         Files.createDirectory(out());

@@ -24,7 +24,7 @@ public final class ExportCommand extends CopyCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the directory in the cell")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "DIR", description = "the local directory; it is created if it is missing")
+    @Parameters(index = "1", paramLabel = "DIR", description = "the local directory; a new one is private to you")
     private Path given = Path.of("");
 
     public ExportCommand(Shell shell) {
@@ -39,7 +39,7 @@ public final class ExportCommand extends CopyCommand {
         Tree target = directory.list(exclusions(), false, progress);
         try {
             if (!isDryRun() && !directory.exists()) {
-                new LocalWriter(directory).createDirectory(Tree.TOP);
+                new LocalWriter(directory).createTop();
             }
             try (Spool spool = isDryRun() ? null : new Spool(new LocalWriter(directory).spool())) {
                 export(cell, new CellTree(top.name(), exclusions(), spool), directory, target, progress);

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 
 /** Keeps contents on the disk until an export knows all of them. The file has no name on Unix, so it goes with the process. */
 final class Spool implements Closeable {
@@ -17,10 +18,12 @@ final class Spool implements Closeable {
     Spool(Path path) throws IOException {
         file = FileChannel.open(
                 path,
-                StandardOpenOption.CREATE_NEW,
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+                Set.of(
+                        StandardOpenOption.CREATE_NEW,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE),
+                LocalWriter.mode(path, "rw-------"));
     }
 
     /** Returns the position of the content. */
