@@ -123,7 +123,8 @@ public final class Main {
 
     private static ExitStatus restore(Invocation.Restore asked, PrintStream out) {
         try {
-            Restoration.of(asked.from(), asked.config(), asked.replicaId(), asked.data(), System.currentTimeMillis())
+            long nowMs = System.currentTimeMillis();
+            Restoration.of(asked.from(), asked.config(), asked.replicaId(), asked.data(), nowMs, System.err::println)
                     .lines()
                     .forEach(out::println);
             return ExitStatus.DONE;

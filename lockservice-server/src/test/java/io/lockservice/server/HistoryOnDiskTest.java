@@ -58,7 +58,7 @@ final class HistoryOnDiskTest {
             for (int id = 1; id <= 3; id++) {
                 Files.move(cell.data(id), directory.resolve("lost-" + id));
             }
-            Restoration.of(backup, cell.config(), 1, cell.data(1), System.currentTimeMillis());
+            Restoration.of(backup, cell.config(), 1, cell.data(1), System.currentTimeMillis(), step -> {});
             cell.start(1, 2, 3);
             assertEachHas(cell, history);
             String metrics = must(cell, 2, "GET", "/metrics", "");

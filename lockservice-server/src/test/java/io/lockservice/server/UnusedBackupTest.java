@@ -38,7 +38,7 @@ final class UnusedBackupTest {
 
             cell.stop(1);
             Files.move(cell.data(1), directory.resolve("lost"));
-            Restoration.of(backup, cell.config(), 1, cell.data(1), System.currentTimeMillis());
+            Restoration.of(backup, cell.config(), 1, cell.data(1), System.currentTimeMillis(), step -> {});
             cell.start(1);
             cell.awaitReady(1);
 

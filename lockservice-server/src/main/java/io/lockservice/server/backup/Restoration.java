@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * Creates a data directory from a backup. Once all replicas of the configuration file run, one of those with the newest backup
@@ -39,16 +40,19 @@ public record Restoration(List<String> lines) {
      *
      * @param config the cell, with {@code replicaId} among its replicas
      * @param nowUnixMs the wall clock, in milliseconds since 1970. The numbers of the new cell continue above it
+     * @param progress gets a line before each step, which takes minutes with a large backup
      * @throws RestoreRefused if the backup is damaged or of another cell, or the clock must be wrong
      * @throws io.lockservice.server.storage.DataDirectoryException if {@code data} is not empty
      * @throws IOException if the disk fails
      */
-    public static Restoration of(Path from, CellConfig config, int replicaId, Path data, long nowUnixMs)
+    public static Restoration of(
+            Path from, CellConfig config, int replicaId, Path data, long nowUnixMs, Consumer<String> progress)
             throws IOException {
         if (!Files.isRegularFile(from)) {
             throw new RestoreRefused("there is no file " + from + "; name the backup with --from");
         }
         refuseClockBehind(from, nowUnixMs);
+        progress.accept("restore: step 1 of 2, reading and checking " + from);
         CheckpointSummary summary;
         RestoredCheckpoint backup;
         try {
@@ -69,6 +73,7 @@ public record Restoration(List<String> lines) {
         }
         AtomicReference<StateFromBackup> initial = new AtomicReference<>();
         RestoredDirectory.make(data, config.cell(), replicaId, summary.revision(), dataIncarnation -> {
+            progress.accept("restore: step 2 of 2, writing " + data);
             StateFromBackup state = StateFromBackup.of(backup, members(config, replicaId, dataIncarnation), nowUnixMs);
             initial.set(state);
             return state.checkpoint();

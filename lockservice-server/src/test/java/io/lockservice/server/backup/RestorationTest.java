@@ -43,9 +43,14 @@ class RestorationTest {
         data = temporary.resolve("new").resolve("data");
     }
 
+    private static Restoration restore(Path from, CellConfig config, int replica, Path to, long nowMs)
+            throws IOException {
+        return Restoration.of(from, config, replica, to, nowMs, step -> {});
+    }
+
     @Test
     void theReplicaStartsAsTheOnlyVoter() throws IOException {
-        Restoration restoration = Restoration.of(backup, Backups.CONFIG, 2, data, NOW);
+        Restoration restoration = restore(backup, Backups.CONFIG, 2, data, NOW);
 
         assertTrue(Verification.of(data).isSound());
         try (DataDirectory opened = DirectoryOpener.open(data, Backups.CELL, 2)) {
@@ -69,7 +74,7 @@ class RestorationTest {
 
     @Test
     void neverOverwritesFiles() throws IOException {
-        Restoration.of(backup, Backups.CONFIG, 2, data, NOW);
+        restore(backup, Backups.CONFIG, 2, data, NOW);
         byte[] identity = Files.readAllBytes(data.resolve("identity"));
         assertSays("is not empty", assertThrows(DataDirectoryException.class, this::restore));
         assertArrayEquals(identity, Files.readAllBytes(data.resolve("identity")));
@@ -93,7 +98,7 @@ class RestorationTest {
     @Test
     void aFailedRestoreLeavesNothingToStartFrom() throws IOException {
         CellConfig impossible = CellConfig.of(Backups.CELL, List.of(new CellConfig.Member(0, "a", 1, 2)));
-        assertThrows(InvariantViolation.class, () -> Restoration.of(backup, impossible, 0, data, NOW));
+        assertThrows(InvariantViolation.class, () -> restore(backup, impossible, 0, data, NOW));
         assertSays(
                 "run it again",
                 assertThrows(DataDirectoryException.class, () -> DirectoryOpener.open(data, Backups.CELL, 2)));
@@ -128,7 +133,7 @@ class RestorationTest {
         CellConfig other = CellConfig.of("rome", Backups.CONFIG.replicas());
         assertSays(
                 "write 'cell: test' into the configuration",
-                assertThrows(RestoreRefused.class, () -> Restoration.of(backup, other, 2, data, NOW)));
+                assertThrows(RestoreRefused.class, () -> restore(backup, other, 2, data, NOW)));
         backup = temporary.resolve("none");
         assertSays("there is no file", assertThrows(RestoreRefused.class, this::restore));
         assertFalse(Files.exists(data));
@@ -138,11 +143,11 @@ class RestorationTest {
     void refusesAWrongClock() throws IOException {
         assertSays(
                 "clock says 1970-01-01",
-                assertThrows(RestoreRefused.class, () -> Restoration.of(backup, Backups.CONFIG, 2, data, 5)));
+                assertThrows(RestoreRefused.class, () -> restore(backup, Backups.CONFIG, 2, data, 5)));
         Files.setLastModifiedTime(backup, FileTime.fromMillis(0));
         assertSays(
                 "would issue them again",
-                assertThrows(RestoreRefused.class, () -> Restoration.of(backup, Backups.CONFIG, 2, data, 5)));
+                assertThrows(RestoreRefused.class, () -> restore(backup, Backups.CONFIG, 2, data, 5)));
         restore();
         Path restored = temporary.resolve("copy");
         try (var files = Files.list(data.resolve("checkpoints"))) {
@@ -152,12 +157,12 @@ class RestorationTest {
         Path again = temporary.resolve("again");
         assertSays(
                 "would issue them again",
-                assertThrows(RestoreRefused.class, () -> Restoration.of(restored, Backups.CONFIG, 2, again, NOW)));
-        Restoration.of(restored, Backups.CONFIG, 2, again, NOW + 1);
+                assertThrows(RestoreRefused.class, () -> restore(restored, Backups.CONFIG, 2, again, NOW)));
+        restore(restored, Backups.CONFIG, 2, again, NOW + 1);
     }
 
     private void restore() throws IOException {
-        Restoration.of(backup, Backups.CONFIG, 2, data, NOW);
+        restore(backup, Backups.CONFIG, 2, data, NOW);
     }
 
     private static void assertSays(String expected, Exception refusal) {

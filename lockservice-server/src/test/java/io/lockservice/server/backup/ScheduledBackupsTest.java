@@ -105,7 +105,7 @@ class ScheduledBackupsTest {
         int n = 0;
         for (String each : names()) {
             Path data = target.resolveSibling("restored-" + n++);
-            Restoration.of(target.resolve(each), Backups.CONFIG, 1, data, System.currentTimeMillis());
+            Restoration.of(target.resolve(each), Backups.CONFIG, 1, data, System.currentTimeMillis(), step -> {});
         }
     }
 
