@@ -1,14 +1,17 @@
-# The image has the Debian package. Build it with
-#
-#   config/packages/build && docker build -t lockservice -f config/packages/Dockerfile target/packages
-FROM debian:12-slim
+# The image has the Debian package. config/packages/image builds it, with target/packages as the context.
+ARG BASE_IMAGE=docker.io/library/debian:12-slim
+FROM ${BASE_IMAGE}
+LABEL org.opencontainers.image.title=lockservice org.opencontainers.image.licenses=Apache-2.0
 # Kubernetes wants to know the number of the user, and that volumes belong to the same one in each version.
 RUN groupadd --system --gid 730 lockservice \
     && useradd --system --uid 730 --gid 730 --home-dir /var/lib/lockservice --no-create-home lockservice
 COPY lockservice_*_all.deb /tmp/lockservice.deb
+# The package ignores a failure of faster-start, but a read-only container needs its library for epoll.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends /tmp/lockservice.deb curl iproute2 \
-    && rm -rf /tmp/lockservice.deb /var/lib/apt/lists/*
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /tmp/lockservice.deb curl iproute2 \
+    && test -d /usr/share/lockservice/lib/native \
+    && apt-get clean \
+    && rm -rf /tmp/* /var/lib/apt/lists/*
 USER 730
 WORKDIR /var/lib/lockservice
 VOLUME /var/lib/lockservice
