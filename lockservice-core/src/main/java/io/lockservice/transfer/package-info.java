@@ -3,6 +3,9 @@
  * would cost more than the state.
  *
  * <p>Treats a checkpoint as bytes with a name. What is in it belongs in {@code checkpoint}.
+ *
+ * <p>A follower is preferred as the sender. While the log is still there, a replica keeps to it if no other follower is up, if one of the
+ * two is low on disk space, or if one of them runs version 7.
  */
 @NullMarked
 package io.lockservice.transfer;

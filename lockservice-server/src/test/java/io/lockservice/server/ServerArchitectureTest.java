@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Which package of the server may use which: the table in {@code docs/changing/architecture.md}. */
+/** Decides which package of the server may use which. */
 @AnalyzeClasses(packages = "io.lockservice.server", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ServerArchitectureTest {
     private static final String SERVER = "io.lockservice.server.";

@@ -1,4 +1,27 @@
-/** Proposes large work in chunks, and holds back the calls that depend on it. */
+/**
+ * Proposes large work in chunks, and holds back the calls that depend on it.
+ *
+ * <p>A recursive request, and the deletion of a contended lock, take effect with their last chunk, which has the reply. The first
+ * checks the caller's right to every node before it changes one. The second takes the lock from the holders before the waiters. The end
+ * of a session takes effect with its first command, and chunks remove what it had. Chunks also grant a lock to many waiters, deliver
+ * events to many watchers, and tell the sessions of a new leader. While events are queued, a chunk only delivers them.
+ *
+ * <p>No read is cacheable while a chunk has nodes to change. A write that is in the log already and meets such work does nothing, and
+ * the leader proposes it again. A call that does not wait gets the same reply before and after the remaining chunks
+ * ({@code RandomConflictsTest}), except that the directory above a deletion counts its child until the last chunk.
+ *
+ * <p>{@code StepBudget}, {@code CommandQueue}, {@code Learner} and {@code Reads} limit other work without agreement among the replicas.
+ * {@code ShortStepsTest} and {@code ManyClientsTest} count the work of a step. This work is still done at once:
+ *
+ * <ul>
+ *   <li>A command that must be atomic takes a few microseconds for each holder and waiter: a transaction that deletes a contended lock,
+ *       the forced release of a shared lock, a change of ACLs that ends waits, and the removal of a node with its last child or handle.
+ *   <li>A step visits each session, key or waiter when a checkpoint starts, a hash table grows, or the digest covers a contended lock.
+ *   <li>When the inboxes have used up their share of the heap, one step drops a quarter of their events.
+ *   <li>DNS builds its view of one service, and a list of all services is sorted.
+ *   <li>A replica closes all affected connections when it stops, or when their credentials become invalid.
+ * </ul>
+ */
 @NullMarked
 package io.lockservice.leader.chunk;
 

@@ -14,6 +14,8 @@ import java.util.Map;
 /**
  * Runs the lock-delays (Burrows, section 2.4). Whether a lock is delayed is replicated, but the remaining time is not.
  * A new leader restarts every delay, so a change of leader can only extend it.
+ *
+ * <p>The lock's file stays until the delay is over, even if it is an ephemeral one of the session that expired.
  */
 public final class LockDelays implements Duty {
     private static final long RETRY_NANOS = 250_000_000;
