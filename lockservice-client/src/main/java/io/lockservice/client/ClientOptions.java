@@ -85,6 +85,10 @@ public final class ClientOptions {
      * Same as {@link #bearerToken}, for tokens that expire: {@code source} is asked before each call. It must not block,
      * because it runs on the client's own thread. It should return the same token as long as that is valid, because each new
      * one needs a new {@link #channel(boolean) channel}. If it throws, the former token is used.
+     *
+     * <p>If a token from here or from a file expires, a call waits for the next one until its deadline, and then fails with
+     * {@code unauthenticated}. Keep-alives, watches and unlimited waits keep trying. A waiter loses its place in a lock's queue if
+     * the token is more than a second late.
      */
     public ClientOptions bearerTokenFrom(Supplier<@Nullable String> source) {
         token = BearerToken.from(source);
@@ -173,6 +177,8 @@ public final class ClientOptions {
     /**
      * Maximum number of calls that wait at one replica at the same time, for example for locks; default 1,024. Keep-alives do
      * not count towards it: without a {@link #channel(boolean) channel}, they have a separate limit of the same size.
+     *
+     * <p>Beyond the limit, a request still gets a free lock at once, but entering a lock's queue can take 20 s.
      */
     public ClientOptions maxWaitingCalls(int value) {
         maxWaitingCalls = connections(value, "maxWaitingCalls");

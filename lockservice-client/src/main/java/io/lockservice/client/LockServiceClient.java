@@ -57,6 +57,11 @@ import org.jspecify.annotations.Nullable;
  * <p>If a replica is down or has no leader, an operation is retried at the other replicas, with growing pauses, until its
  * deadline. All attempts of a write carry the same {@code Idempotency-Key}, so that it is executed only once. If an operation
  * fails, {@link LockServiceException#outcomeUnknown()} tells whether it may have been executed.
+ *
+ * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe stops, the locks stay until
+ * the leases end. The client's threads, and those that its callbacks start, are daemon threads. The JVM still waits up to 10 s for a
+ * {@code close()} that has returned at once, and for a leader's {@code revoked}. If such calls follow each other without a pause,
+ * close the client to let the JVM end.
  */
 public final class LockServiceClient implements AutoCloseable {
     /** How often to check whether the machine was suspended while no one is calling, in milliseconds. */

@@ -72,6 +72,8 @@ public final class Pending<T> {
     /**
      * The result as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
      * call is cancelled.
+     *
+     * <p>Stages derived from it do not cancel the call.
      */
     public CompletableFuture<T> toCompletableFuture() {
         CompletableFuture<T> result = new CompletableFuture<>();

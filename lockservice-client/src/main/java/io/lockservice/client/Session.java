@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * their deadline passes.
  *
  * <p>A session that has ended never comes back, and nothing replaces it silently: open a new one and acquire the locks again.
+ *
+ * <p>A call whose deadline passes in jeopardy fails with a {@code NoLeaderException} ({@code in-jeopardy}). While keep-alives
+ * succeed, at least half of the lease is left. Outside Linux, a forward jump of the wall clock looks like a suspension, and can put
+ * the session in jeopardy until the next answer.
  */
 public final class Session {
     private static final System.Logger LOG = PlainLog.of(Session.class);

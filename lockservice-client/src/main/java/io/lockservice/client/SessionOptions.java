@@ -101,7 +101,14 @@ public record SessionOptions(
         return new SessionOptions(clientName, leaseMs, value, graceMs, copies);
     }
 
-    /** With a cache of up to 5,000 entries and 16 MiB. Repeated reads are then answered locally, and are never stale. */
+    /**
+     * With a cache of up to 5,000 entries and 16 MiB. Repeated reads are then answered locally, and are never stale. The cache has
+     * contents, stats, lists of children, and the absence of a node.
+     *
+     * <p>The cell counts an evicted entry until its node changes. Beyond its limit of 10,000, reads go to the cell. A session does
+     * not cache a node that it is changing or whose lock it waits for, nor the directories above. If that call is cancelled or its
+     * outcome is unknown, this lasts until {@code settling} finds the outcome, or else for good.
+     */
     public SessionOptions withCache() {
         return withCache(DEFAULT_COPIES);
     }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * program has left or died.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
+ *
+ * <p>A paused member delays a round until its lease ends at the latest.
  */
 public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;

@@ -25,6 +25,8 @@ import java.util.List;
  *
  * <p>A session can hold several permits. Thread-safe. Futures complete as {@link io.lockservice.client.LockServiceClient}
  * describes and fail with a {@link LockServiceException}.
+ *
+ * <p>Users need the rights to read and write in the directory, and one extra lock of their session's quota.
  */
 public final class DistributedSemaphore {
     private static final int MAX_PERMITS = 1_000;

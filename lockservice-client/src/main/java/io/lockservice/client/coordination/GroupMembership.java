@@ -22,6 +22,9 @@ import java.util.Optional;
  * whose program dies disappears at the latest one second after its lease ends.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
+ *
+ * <p>If another program has a handle on the file of a member, a watch needs up to 80 s to notice that the member's session has ended.
+ * Of the directories that members created, only a top-level parent such as {@code /ls/local/app} stays when it is empty.
  */
 public final class GroupMembership {
     private final LockServiceClient client;

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * has a larger token than the ones before. If the session is not renewed in time, the leadership ends before the lease does, by
  * the stop margin.
  *
+ * <p>{@code resign()} and {@code close()} free the lock with one write, and without a lock-delay.
+ *
  * <table>
  * <caption>States of a candidacy</caption>
  * <tr><th>from</th><th>event</th><th>to</th></tr>

@@ -69,7 +69,10 @@ public final class LeaderLatch implements AutoCloseable {
         client.addCloser(closer);
     }
 
-    /** Adds a listener for later leaderships. It is not called for a leadership that has already begun. */
+    /**
+     * Adds a listener for later leaderships. It is not called for a leadership that has already begun. It may block. Without a
+     * listener, the latch needs no thread and hands over a little sooner.
+     */
     public void addListener(LatchListener listener) {
         listeners.add(listener);
     }

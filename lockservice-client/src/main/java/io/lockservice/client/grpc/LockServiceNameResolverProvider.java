@@ -13,6 +13,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves the gRPC targets {@code lockservice:///web} and {@code lockservice:///web?tag=blue} to the instances of a service that
  * are up. Register it with {@link io.grpc.NameResolverRegistry} before you build a channel. Thread-safe.
+ *
+ * <ul>
+ *   <li>With several {@code tag} parameters, an instance must have all tags. Weights are not used.
+ *   <li>With TLS, certificates are checked against the service's name, unless you call {@code overrideAuthority}.
+ *   <li>Host names are looked up in the background, and unknown ones are left out. Channels use no HTTP proxy.
+ *   <li>If no instance is up, calls fail with {@code UNAVAILABLE}, or wait if they have {@code withWaitForReady()}. If the cell is
+ *       unreachable when a service is first needed, calls fail after the client's timeout, and the channel tries again.
+ *   <li>Do not call {@code disableServiceConfigLookUp()}, or {@code round_robin} keeps calling the last instance after it was
+ *       drained.
+ * </ul>
  */
 public final class LockServiceNameResolverProvider extends NameResolverProvider {
     private static final String SCHEME = "lockservice";

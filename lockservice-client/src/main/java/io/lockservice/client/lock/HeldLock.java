@@ -124,6 +124,8 @@ public final class HeldLock implements AutoCloseable {
     /**
      * Releases the lock, from any thread. {@link #isHeld()} is false from this call on. Releasing twice is no error.
      *
+     * <p>A release ends only this hold, never another one of the session.
+     *
      * @return completes when the cell has released the lock. Fails with the reason if it has not by the deadline of a call, but
      *     the release is then retried for as long as the session lives
      */

@@ -80,7 +80,9 @@ public record LockOptions(
         return new LockOptions(value, waitTime, note, create, lockDelayMs, reclaim, actor);
     }
 
-    /** Waits at most this long. */
+    /**
+     * Waits at most this long. If the cell does not answer, the wait ends at most half a second late, and a later grant is released.
+     */
     public LockOptions waitAtMost(Duration value) {
         return new LockOptions(mode, value, note, create, lockDelayMs, reclaim, actor);
     }
@@ -90,7 +92,9 @@ public record LockOptions(
         return new LockOptions(mode, waitTime, value, create, lockDelayMs, reclaim, actor);
     }
 
-    /** With another choice of what to do if the node does not exist. */
+    /**
+     * With another choice of what to do if the node does not exist. By default the cell creates it, and deletes it after use.
+     */
     public LockOptions withCreate(LockCreation value) {
         return new LockOptions(mode, waitTime, note, value, lockDelayMs, reclaim, actor);
     }

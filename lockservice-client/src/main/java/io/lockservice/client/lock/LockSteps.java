@@ -19,6 +19,9 @@ import io.lockservice.client.txn.TransactionResult;
  *
  * <p>If the commit is cancelled after it was sent, or its outcome is unknown, the client releases every lock that a step names, and makes
  * sure that the cell does not execute the transaction later. The other steps may have been executed.
+ *
+ * <p>Readers of one session share one grant. The cell does not see a step that only joins or leaves them, so that step works even if
+ * an operator has just released the grant. A step cannot set a note, lock-delay or actor: use {@code acquireAll} for that.
  */
 public final class LockSteps {
     private LockSteps() {}

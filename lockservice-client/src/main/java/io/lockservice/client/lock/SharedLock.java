@@ -15,6 +15,10 @@ import io.vertx.core.Future;
  *
  * <p>The cell refuses a wait as a deadlock only if it is known who holds and waits: with {@link View#hold}, or with an actor in the
  * options. Any other request counts as a task that holds no other lock.
+ *
+ * <p>A holder that requests the write lock waits for itself. It fails with {@code deadlock} only if both requests have the same actor
+ * and the wait has no limit. The readers' grant has the actor of the first, so the cell misses a deadlock of a later reader, and may
+ * refuse a harmless wait of the first. A writer enters the cell's queue only when the readers of its own session have finished.
  */
 public final class SharedLock {
     private final String name;

@@ -29,7 +29,7 @@ import java.util.function.ToLongFunction;
  *   <li>{@code sessions.ended}: sessions that ended, by {@code reason}: {@code closed} by this program, {@code expired};
  *   <li>{@code sessions.lease.remaining}: seconds until the first open session is in jeopardy unless a keep-alive succeeds;
  *   <li>{@code keepalive}: duration of keep-alives, by {@code outcome}. If there are no events, the cell holds a keep-alive
- *       for about 30 % of the lease, at most 20 s;
+ *       for about a quarter of the lease, at most 20 s;
  *   <li>{@code operations}: duration of operations, over all attempts, by {@code method}, {@code resource} (such as
  *       {@code locks}) and {@code outcome}: {@code done}, {@code refused}, {@code not-done}, {@code unknown},
  *       {@code cancelled};
@@ -49,6 +49,9 @@ import java.util.function.ToLongFunction;
  *
  * <p>If bound to several registries, each has all metrics. Bind them before you use the client, because earlier events
  * are not counted.
+ *
+ * <p>Alert if {@code sessions.lease.remaining} stays below a third of the lease, if {@code registry.age} is above 30 s, or if a
+ * registration is {@code missing}. No tag contains the name of a lock, and ShedLock's locks count only as operations.
  */
 public final class ClientMetrics implements MeterBinder {
     private static final String PREFIX = "lockservice.client.";

@@ -14,7 +14,10 @@ public interface Balancer {
     /** Returns one of {@code instances}, or empty if the list is empty. */
     Optional<ServiceInstance> choose(List<ServiceInstance> instances);
 
-    /** Rotates through the instances. The first one is random, so that clients do not all start with the same instance. */
+    /**
+     * Rotates through the instances. The first one is random, so that clients do not all start with the same instance. Create it once
+     * and reuse it.
+     */
     static Balancer roundRobin() {
         return roundRobin(new Random());
     }

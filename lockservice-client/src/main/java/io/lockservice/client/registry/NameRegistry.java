@@ -38,6 +38,8 @@ import java.util.function.Supplier;
  * <p>All registrations belong to one session, which the registry opens for the first registration and replaces if it expires.
  * Keep the session's client name the same across restarts of the program, and do not use it in another program: the cell lets a
  * session replace the registration of an earlier session with the same client name at once.
+ *
+ * <p>In a container whose host name changes, use the name of the instance as the client name.
  */
 public final class NameRegistry implements AutoCloseable {
     private static final int DEFAULT_MAX_SERVICES = 256;

@@ -36,6 +36,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Only one request is in flight at a time. If its outcome is unknown, it is settled before the next one, so that a delayed
  * old request cannot overwrite a newer one.
  *
+ * <p>The registry notices within 10 s that the entry was deleted, or taken by a program with the same client name. In the latter case
+ * it waits until that entry is gone. If another client has the entry, or the instance is invalid, it retries with pauses of up to
+ * 5 s. If a full cell refuses an update, it sends the status alone, unless that would make a moved instance up at its old address.
+ * The future still waits for the update.
+ *
  * <table>
  * <caption>States of a registration</caption>
  * <tr><th>from</th><th>event</th><th>to</th></tr>

@@ -113,7 +113,9 @@ public final class Service implements AutoCloseable {
         return lastFailure;
     }
 
-    /** Adds a listener. Its first call lists the current instances as added. */
+    /**
+     * Adds a listener. Its first call lists the current instances as added. Changes within 100 ms may arrive as one.
+     */
     public void addListener(ServiceListener listener) {
         loop.execute(() -> {
             if (listeners.addIfAbsent(listener)) {

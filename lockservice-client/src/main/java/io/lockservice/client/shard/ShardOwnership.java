@@ -20,6 +20,14 @@ import java.util.zip.CRC32;
  * expires, it joins again with a new one.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes.
+ *
+ * <p>The directory has these nodes:
+ *
+ * <ul>
+ *   <li>{@code group/members/ID}: ephemeral, such as {@code {"shards":64,"weight":1}};
+ *   <li>{@code group/plan}: who should own each shard, such as {@code {"owners":["host-a","host-b"]}};
+ *   <li>{@code shards/NUMBER}: the shard's lock. Only its holder owns the shard, so an outdated plan cannot cause two owners.
+ * </ul>
  */
 public final class ShardOwnership implements AutoCloseable {
     /** The largest number of shards. The last member alive owns them all, with a thread for each. */

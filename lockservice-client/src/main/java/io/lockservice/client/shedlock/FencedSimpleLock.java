@@ -8,6 +8,10 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 /**
  * A ShedLock lock with a fencing token for the writes of its task. Unlocking it after it was lost or its time is over is no
  * error. Thread-safe.
+ *
+ * <p>If the cell does not answer, {@code extend} throws {@code LockException}, and {@code unlock} returns after 3 s while the client
+ * retries the release. A late {@code unlock} never releases somebody else's lock. After {@code extend}, {@code lockAtLeastFor} is at
+ * most the first {@code lockAtMostFor}.
  */
 public final class FencedSimpleLock extends AbstractSimpleLock {
     private final LockServiceLockProvider provider;

@@ -42,6 +42,8 @@ import net.javacrumbs.shedlock.support.LockException;
  * that still runs, so that lock stays for lockAtMostFor.
  *
  * <p>Thread-safe, but not for event loops: the methods block for a few round trips, at most for the client's operation timeout.
+ *
+ * <p>A name may have up to 255 bytes. In the node's name, slashes, percent signs and control characters are percent-encoded.
  */
 public final class LockServiceLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = PlainLog.of(LockServiceLockProvider.class);

@@ -14,6 +14,9 @@ import org.springframework.context.event.EventListener;
 /**
  * Registers an application when its web server starts to listen, and deregisters it before the server stops. Follows Spring
  * Cloud's properties, events and lifecycle. A management server on a separate port is not registered.
+ *
+ * <p>Needs Spring Boot 4. Only the starter follows readiness and drains by itself. Without it, the application calls
+ * {@code LockServiceServiceRegistry.report} to say whether it is ready.
  */
 // Deprecated, but there is no other way to pass the configuration or to learn the port.
 @SuppressWarnings("deprecation")

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  *   <li>{@code authority}, {@code certificate}, {@code key} and {@code bearer-token-file}: files as in
  *       {@link io.lockservice.client.ClientOptions}, if {@code urls} is set.
  * </ul>
+ *
+ * <p>{@code ConfiguredRegistries.shutdown()} closes the clients that were created for {@code urls}. An instance's metadata become its
+ * labels, and the entry {@code path} becomes its path.
  */
 public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader {
     /** The value of {@code service-discovery.type} for this discovery. */

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Can be used on any thread except event loops, but by only one thread at a time. Every call returns after it has taken
  * effect, and throws {@link IllegalStateException} if that takes more than 30 s.
+ *
+ * <p>The data are in a temporary directory, which is deleted with the cell. The cell runs health checks at loopback addresses.
  */
 public final class LockServiceCell implements AutoCloseable {
     private static final long LOOK_AGAIN_MS = 20;

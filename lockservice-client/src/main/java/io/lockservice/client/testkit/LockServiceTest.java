@@ -33,6 +33,9 @@ public @interface LockServiceTest {
     /**
      * Whether every test gets a cell of its own. Otherwise all tests of the class share one with its files and locks, and its
      * faults are repaired after every test.
+     *
+     * <p>With a cell per test, {@code BeforeAll} and {@code AfterAll} methods get a separate one. A constructor gets the cell of its
+     * test only with JUnit 5.12 or later and an instance per test.
      */
     boolean cellPerTest() default false;
 }

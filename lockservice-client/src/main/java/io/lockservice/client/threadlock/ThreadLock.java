@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held. If the cell does
  * not answer, {@link #lock()} and {@link #lockInterruptibly()} throw one after the client's operation timeout. {@code tryLock}
  * returns false instead, when its time is over or after 3 s if it has none.
+ *
+ * <p>While the cell does not answer, a thread that is already in its queue keeps waiting in {@code lock()}, and {@code tryLock} with
+ * a time waits at least 100 ms. If a thread dies without unlocking, its lock stays held until the session ends or an operator
+ * releases it.
  */
 public final class ThreadLock implements Lock {
     private static final System.Logger LOG = PlainLog.of(ThreadLock.class);

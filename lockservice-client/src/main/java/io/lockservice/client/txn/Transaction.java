@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction has at most 128 guards and steps. It is immutable, so each method returns a new one, and it can be committed
  * any number of times.
+ *
+ * <p>By default a transaction may have about 1 MiB. Only a lock's step creates missing directories. The caches of sessions see its
+ * writes, even if it is committed without a session.
  */
 public final class Transaction {
     private final List<Guard> guards;

@@ -114,6 +114,9 @@ public final class ElectedVerticle {
 
     /**
      * Ends the candidacy. Completes when the verticle has stopped here and the lock is released. Further calls have no effect.
+     *
+     * <p>If the client runs on the same Vert.x, call this before you close Vert.x. Otherwise the next instance has to wait for the
+     * lease.
      */
     public Future<Void> undeploy() {
         return election.shutdown().transform(down -> {

@@ -51,6 +51,9 @@ public record ServiceAddress(String service, @Nullable String tag, List<String> 
 
     /**
      * Returns options for a request to this address, with the name of the service as the header {@code Host}.
+     *
+     * <p>TLS then checks an instance's certificate against its address. With {@code setServer} instead, both depend on the version of
+     * Vert.x.
      */
     public RequestOptions request() {
         return new RequestOptions().setServer(new WithoutHost(this)).putHeader(HttpHeaders.HOST, service);

@@ -34,6 +34,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Names have the cell's name as the root was given, such as {@code local}. A directory has empty content. A stat is that of the
  * node's own last event, so {@code childCount} and {@code childGeneration} may be outdated.
+ *
+ * <p>The tree is in the heap twice during a load. The copy stands still while it cannot keep up, because events keep no old contents.
+ * It leaves out what the client may not read, and all below it. If the client may no longer read the root, the copy keeps its last
+ * state, and listeners get {@code interrupted}.
+ *
+ * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait meanwhile. It loads
+ * on average at most 10 kB/s, so 100,000 small files reload only about every 70 minutes.
  */
 public final class TreeCache implements AutoCloseable {
     /** A change of the client's rights may have no event that the client sees. Only another load shows it. */

@@ -13,6 +13,9 @@ import java.util.concurrent.TimeoutException;
  * client. So ask for it each time, and do not keep it in a field. What an ended session held does not come back.
  *
  * <p>All users share the session: do not close it. Thread-safe.
+ *
+ * <p>A bean that injects a plain {@code Session} gets its own, which nothing replaces. A refresh of a bean in the refresh scope
+ * closes that session. Each {@code getObject()} of an {@code ObjectProvider} of sessions opens one that you must close.
  */
 public final class RenewingSession {
     private final LockServiceClient client;
