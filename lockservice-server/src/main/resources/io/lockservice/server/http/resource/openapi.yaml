@@ -8,10 +8,21 @@ info:
 
     - **Names** are `/ls/<cell>/<component>/...`, where `local` stands for the cell that answers. In a path a whole name is one
       parameter, with each slash as `%2F`: generated clients do that. `/v1/locks/ls/local/app/leader` means the same.
-    - **Nothing is silently ignored**: unknown parameters and fields are refused. `null` counts as a missing field.
+      `.`, `..`, `//` and a final slash are refused, and so is `%2F` for only some of the slashes.
+    - **Nothing is silently ignored**: unknown or repeated parameters and fields are refused. `null` counts as a missing field.
+      Numbers and booleans may be in quotes. A JSON body needs `application/json` or no type.
     - **Every refusal** is a `Problem`. Decide by its `code`.
     - **`HEAD`** works wherever `GET` does, except for events and channels. `OPTIONS` lists the methods.
     - **Tracing**: any request can have the header `traceparent` of W3C Trace Context. Problems then have its `traceId`.
+      A replica logs a traced request that ends with status 500 or more, or takes a second longer than its `waitMs`. An invalid
+      `traceparent` is ignored.
+    - **Waits** over HTTP end after 40 s, or after two thirds of a shorter timeout that Envoy announces. If the credentials
+      become invalid, a lock request leaves the queue, a stream gets the problem as its last event, and a download is cut off.
+    - **Streams** have a comment every 15 s. Without a leader, a new stream ends empty with status `200`, because a browser's
+      `EventSource` gives up after any other status.
+    - **Browsers**: a write whose `Origin` does not match its `Host` gets `403`.
+    - **Limits**: the request line has at most 64 KiB, and all headers 16 KiB. A connection is closed if a body or its first request takes
+      over 30 s, or if it is idle for 150 s.
     - Fields that end in `Ms` are milliseconds.
   license:
     name: Apache-2.0
@@ -43,7 +54,9 @@ tags:
   - name: services
     description: Programs register their addresses, and others find them by name.
   - name: cell
-    description: The replicas, and who leads.
+    description: >-
+      The replicas, and who leads. You can safely repeat each request that changes the members or the leader. A change of members waits up
+      to a second for the previous one.
   - name: replica
     description: What monitoring asks a single replica, and explanations for people.
 
@@ -58,7 +71,9 @@ paths:
       parameters:
         - name: Lockservice-Host
           in: header
-          description: the name of the client's machine, which the session and its locks show
+          description: >-
+            the name of the client's machine, which the session and its locks show. Nobody verifies it. The Java client and `lockctl` send
+            it, and ZooKeeper's clients do not
           schema: {type: string, minLength: 1, maxLength: 64}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -122,8 +137,8 @@ paths:
       tags: [sessions]
       summary: Show what a session holds and waits for
       description: >-
-        Without `limit` and `after`, the reply has all that the session has. If that exceeds 4 MiB, the reply is the
-        first page instead, or `413` for a request with `Lockservice-Timeout-Ms`.
+        Without `limit` and `after`, the reply has all that the session has. If that exceeds 4 MiB, the reply is the first page instead,
+        or `413` for a request with `Lockservice-Timeout-Ms`. Pages have one list after the other.
       parameters:
         - name: limit
           in: query
@@ -233,14 +248,18 @@ paths:
       operationId: acquireLock
       tags: [locks]
       summary: Acquire a lock, or wait for it
-      description: A session that already holds the lock gets the same grant again.
+      description: >-
+        A session that already holds the lock gets the same grant again. Missing directories above a lock are created with it, and deleted
+        with the last lock in them. They stay if somebody has created something else in them, set their ACLs or asked for them to be
+        created. A lock can also be below a file that is not ephemeral.
       parameters:
         - $ref: '#/components/parameters/Session'
         - name: Lockservice-Actor
           in: header
           description: >-
-            which thread or task of the session asks. Name it if threads share a session, so that the cell finds deadlocks between
-            them
+            which thread or task of the session asks. Name it if threads share a session, so that the cell finds deadlocks between them. A
+            cycle is a deadlock only if the same actor of each session both holds and waits. Requests without the header count as one
+            actor. Use visible ASCII characters
           schema: {type: string, minLength: 1, maxLength: 64}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -379,7 +398,9 @@ paths:
       operationId: writeFile
       tags: [files]
       summary: Write a file
-      description: The body is the whole content, of any media type.
+      description: >-
+        The body is the whole content, of any media type. The file of a lock stays after the release if you write to it without
+        `ephemeral`. A directory that contains only locks becomes a file.
       parameters:
         - name: parents
           in: query
@@ -426,7 +447,7 @@ paths:
       parameters:
         - name: revision
           in: query
-          description: reads the file as it was just after this revision
+          description: reads the file as it was just after this revision. `404` means that the file did not exist then
           schema: {type: integer, format: int64, minimum: 0}
         - name: time
           in: query
@@ -527,7 +548,9 @@ paths:
           schema: {type: boolean, default: false}
         - name: descendants
           in: query
-          description: lists the nodes at any depth below, in name order. It cannot be used with `children` or `cache`
+          description: >-
+            lists the nodes at any depth below, in name order. It cannot be used with `children` or `cache`. A page looks at 5,000 nodes
+            at most
           schema: {type: boolean, default: false}
         - name: contains
           in: query
@@ -811,8 +834,9 @@ paths:
       tags: [history]
       summary: Set how many earlier versions the files at and below a name keep
       description: >-
-        For operators, and for the principals that the node's ACL for change names. The deepest rule wins. A new rule needs its node,
-        but stays if that is deleted.
+        For operators, and for the principals that the node's ACL for change names. The deepest rule wins. A new rule needs its node, but
+        stays if that is deleted. A cell has up to 2,000 rules. A deletion counts as a version, and so does the time before a creation. A
+        write of the same content makes none.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -943,8 +967,11 @@ paths:
       tags: [history]
       summary: Give a file, or all that is at and below a directory, the contents of a past moment
       description: >-
-        A request does one transaction of up to 500 changes and 1 MiB, with your rights. If more are needed, it changes nothing
-        unless `inParts` is true. A request that changes nothing keeps no result under its idempotency key.
+        A request does one transaction of up to 500 changes and 1 MiB, with your rights. If more are needed, it changes nothing unless
+        `inParts` is true. A request that changes nothing keeps no result under its idempotency key. It counts against the rate like one
+        transaction, and covers up to 50,000 names with a history. It leaves alone the names for which a deeper rule keeps no history. It
+        refuses to bring a node back without the ACLs that it had, and to put protected content into a file that everybody may read. A dry
+        run does not check quotas.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -978,7 +1005,9 @@ paths:
       operationId: openHandle
       tags: [handles]
       summary: Open a node
-      description: Permissions are checked when a node is opened, and not with each request through the handle.
+      description: >-
+        Permissions are checked when a node is opened, and not with each request through the handle. A recursive deletion still checks the
+        nodes below. The mode `write` includes deleting.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -1062,10 +1091,10 @@ paths:
       tags: [transactions]
       summary: Execute all of one list of operations, or nothing
       description: >-
-        If all `guards` hold, the cell executes `then`, else `else`. If one operation fails, none is executed, and the problem has
-        its `index`. A transaction has at most 128 guards and operations, counting both lists. If the files that either
-        list reads have more than 1 MiB together, the reply is 413 and nothing is done. A transaction that has only reads keeps no
-        result under its idempotency key.
+        If all `guards` hold, the cell executes `then`, else `else`. If one operation fails, none is executed, and the problem has its
+        `index`. A transaction has at most 128 guards and operations, counting both lists. If the files that either list reads have more
+        than 1 MiB together, the reply is 413 and nothing is done. A transaction that has only reads keeps no result under its idempotency
+        key. A list may read `files.maxContentBytes` if that is more, and a single operation always fits. `acquire` never waits.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -1139,8 +1168,11 @@ paths:
       tags: [events]
       summary: Read or follow the changes at and below a name
       description: >-
-        With `Accept: application/json` or `waitMs` the reply is one JSON object. Otherwise it is an endless stream of server-sent events. Each `event` has the type of the change, its `data` is an `Event`, and its `id` continues the stream after a
-        break. The stream begins with `event: ready`, and ends with `event: problem` if it cannot continue.
+        With `Accept: application/json` or `waitMs` the reply is one JSON object. Otherwise it is an endless stream of server-sent events.
+        Each `event` has the type of the change, its `data` is an `Event`, and its `id` continues the stream after a break. The stream
+        begins with `event: ready`, and ends with `event: problem` if it cannot continue. A poll gets `503` if its wait ends at a replica
+        without a leader, which may have missed events. It gets `410` if the events of one revision exceed about 4 MiB; a stream has no
+        such limit. A watch ends with `403` when the caller may no longer read.
       parameters:
         - name: name
           in: query
@@ -1202,6 +1234,8 @@ paths:
       operationId: listServices
       tags: [services]
       summary: List the services, or the instances of several services
+      description: >-
+        The ACL of the directory `services` decides who may list them. With `names`, a service that you may not read has no instances.
       parameters:
         - name: names
           in: query
@@ -1239,16 +1273,20 @@ paths:
       tags: [services]
       summary: Show or follow the instances of a service
       description: >-
-        With `since` and `waitMs` the reply comes when the service has changed, or when the time is over. With
-        `Accept: text/event-stream` it is an endless stream. Each event has the type `instances` and a `Service` as its `data`.
+        With `since` and `waitMs` the reply comes when the service has changed, or when the time is over. With `Accept: text/event-stream`
+        it is an endless stream. Each event has the type `instances` and a `Service` as its `data`. A stream merges the changes within 100
+        ms, and a slow client gets only the newest. Registering an unchanged instance again counts as a change. Without a leader a wait
+        ends with `503`, except for a stale read. You see an instance if you may read both its file and the directory of its service,
+        and get `403` if you may not read the service.
       parameters:
         - $ref: '#/components/parameters/Tag'
         - $ref: '#/components/parameters/Status'
         - name: changes
           in: query
           description: >-
-            With `since`, the reply has `changed` and `removed` in place of `instances`, if the replica knows all changes since then.
-            A stream begins with an event `instances`, and later ones may have the type `changes`.
+            With `since`, the reply has `changed` and `removed` in place of `instances`, if the replica knows all changes since then. A
+            stream begins with an event `instances`, and later ones may have the type `changes`. An instance that no longer matches `tag`
+            or `status` counts as removed. If a reply has `instances`, replace your whole list.
           schema: {type: boolean, default: false}
         - name: since
           in: query
@@ -1307,6 +1345,10 @@ paths:
       operationId: registerInstance
       tags: [services]
       summary: Register an instance for as long as its session lives or, with a check, without a session
+      description: >-
+        Another session can replace the instance only if it has the same `client` and principal. An instance is not found after its
+        session has ended, even if its file stays. A file of the same format in the service's directory is an instance too. The id of a
+        drained or checked instance has at most 248 bytes, or 246 if its check has headers.
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1352,8 +1394,8 @@ paths:
       tags: [services]
       summary: Take an instance out of service until that is undone
       description: >-
-        For operators, and principals that the service's ACL for `write` names. Only operators replace the drain of an operator.
-        The instance stays drained also if its program registers it again.
+        For operators, and principals that the service's ACL for `write` names. Only operators replace the drain of an operator. The
+        instance stays drained also if its program registers it again. Drains are audited.
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1393,6 +1435,14 @@ paths:
       operationId: discoverForPrometheus
       tags: [services]
       summary: List the instances in any status, for Prometheus's `http_sd_configs`
+      description: >-
+        The labels begin with `__meta_lockservice_`, and end in `service`, `instance`, `address`, `port`, `status`, `tags` or
+        `metadata_KEY`. `tags` has the tags between commas, as in `,blue,public,`, and a comma within a tag becomes `%2C`. In a key, `_`
+        replaces everything but letters and digits.
+
+
+        A reply has at most 4 MiB, about 10,000 targets without metadata. Beyond that, the services' creators get equal shares, and so do
+        the services of each creator. Only those above their share lose instances, and the replica logs a warning.
       parameters:
         - $ref: '#/components/parameters/DiscoveredNames'
         - $ref: '#/components/parameters/Tag'
@@ -1417,6 +1467,10 @@ paths:
       operationId: discoverForTraefik
       tags: [services]
       summary: List the instances that are up, for Traefik's HTTP provider
+      description: >-
+        A name that is not a DNS label in lower case gets a checksum, as in `web-2d847eb1` for `Web`. If two services have one label, only
+        its owner is published. Traefik answers `503` for a service with no instance up, which keeps its router as long as it is listed,
+        and for good if it is in `names`. Different weights need Traefik 3. The limit is 4 MiB as for Prometheus, about 100,000 servers.
       parameters:
         - name: domain
           in: query
@@ -1483,8 +1537,12 @@ paths:
       tags: [cell]
       summary: Download a backup of the whole state
       description: >-
-        For operators. A replica sends at most two at the same time. The request waits for as long as the replica works on the
-        checkpoint. `docs/using/http.md` describes a form of the reply that reports the progress.
+        For operators. A replica sends at most two at the same time. The request waits for as long as the replica works on the checkpoint.
+
+
+        With `Accept: application/vnd.lockservice.reported-backup` the reply has a line of JSON each second, such as
+        `{"step":"writing","percent":40}`. The steps are `catching-up`, `queued`, `gathering`, `writing` and `verifying`. The last line is
+        a problem, or `{"step":"sending","revision":42,"bytes":2097192}` followed by the backup. Check that all bytes arrive.
       parameters:
         - name: Lockservice-Backup-Revision
           in: header
@@ -1679,7 +1737,30 @@ paths:
       operationId: openChannel
       tags: [cell]
       summary: Open a WebSocket that carries many requests at once
-      description: Each message is a JSON object with the same methods, paths, headers and bodies as here.
+      description: >-
+        Carries the same methods, paths, headers and bodies as here; `docs/using/channel.md` shows how. Streams and backups get `406`. An
+        upgrade without the subprotocol gets `400`, and one from a web page of another origin `403`. `Authorization` is refused in the
+        requests themselves.
+
+
+        A request has an `id` from 1 to 2^53 - 1 in any order, a `method`, a percent-encoded `path` with its query, and optionally
+        `headers`, an object of strings. Its `body` is a JSON value, taken byte for byte. `base64` has bytes in standard Base64 instead,
+        and `more` says that they continue in the next message with this `id`. Other messages may come in between. A request must be
+        complete within 30 s. A reply before its last chunk is a refusal, and you may omit the rest. Replies have `body` if they are JSON
+        and fit into one message, and else `base64` with a `Content-Type`. After `cancel` a reply may still arrive; the replica ignores
+        later chunks, and an unknown id. A poll with `push` also ends when its next events do not fit into one message or into the window.
+
+
+        The replica returns credit in steps of at least an eighth of the window, but not while replies wait for your credit. A keep-alive
+        is a `POST` to exactly `/v1/sessions/{session}/keepalive`, without a query. It does not count towards `maxRequests`, and has a
+        separate budget of memory. If 4 MiB of replies wait for credit, new requests get `503 overloaded`. A further reply above 16 KiB
+        then becomes `503` for a `GET`, and closes the channel for any other request.
+
+
+        An invalid field gets `400`, and the channel stays open. The replica closes it with 1008 if a message is not a JSON object of at
+        most 32 KiB with a valid `id`, `cancel` or `credit`, an `id` is in flight, the client exceeds the window or returns too much
+        credit, more than `maxRequests` bodies are incomplete, or a ping gets no answer. 1001 means that the replica stops or the
+        credentials are no longer valid, and 1011 an internal error. A side that does not confirm a close within a second is disconnected.
       parameters:
         - name: Upgrade
           in: header
@@ -1819,7 +1900,8 @@ components:
 
   headers:
     Revision:
-      description: The state that the reply shows. The revision grows by one with each change in the cell.
+      description: >-
+        The state that the reply shows. The revision grows with each change in the cell, usually by one. A restore makes it jump.
       schema: {type: integer, format: int64}
     Epoch:
       description: grows with every change of leader
@@ -1833,10 +1915,14 @@ components:
         revisions have started again
       schema: {type: string}
     Cacheable:
-      description: whether the session may keep the reply; only if it asked for that with `cache=true`
+      description: >-
+        whether the session may keep the reply; only if it asked for that with `cache=true`. It is false for a stale read, a session
+        without `cache` or one that is closing, a node that is about to change, and a reply that a node which the caller may not read can
+        change. It is also false if the session has 10,000 cache entries (a list of children counts as two), or the leader has no memory
+        for more
       schema: {type: boolean}
     ETag:
-      description: the version of the content, for `If-Match` and `If-None-Match`
+      description: the version of the content, for `If-Match` and `If-None-Match`. It has the node's `instance` and `contentGeneration`
       schema: {type: string}
     RetryAfter:
       description: seconds after which to try again
@@ -1870,7 +1956,9 @@ components:
     DiscoveredNames:
       name: names
       in: query
-      description: only these services, separated by commas. A caller who may read none of them gets `403`
+      description: >-
+        only these services, separated by commas. A caller who may read none of them gets `403`. One that the caller may not read has no
+        instances. Without `names`, the caller needs the right to list services
       schema: {type: string}
     Service:
       name: service
@@ -1887,12 +1975,14 @@ components:
     Handle:
       name: handle
       in: query
-      description: makes the request through this handle, and so in its session
+      description: >-
+        makes the request through this handle, and so in its session. A request outside its `modes` gets `403`, and one for another name
+        `400`. A closed or unknown handle gets `not-found`, and one of a deleted node `no-such-node`, even if the name exists again
       schema: {type: string}
     Limit:
       name: limit
       in: query
-      description: the size of a page
+      description: the size of a page. A page also ends at about 1 MiB
       schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}
     After:
       name: after
@@ -1907,7 +1997,8 @@ components:
     Consistency:
       name: consistency
       in: query
-      description: With `stale` the replica answers from its own state, even without a leader.
+      description: >-
+        With `stale` the replica answers from its own state, even without a leader. Numbers that only the leader knows are then `null`.
       schema: {type: string, enum: [linearizable, stale], default: linearizable}
     MaxStale:
       name: maxStaleMs
@@ -1933,12 +2024,16 @@ components:
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: any text that you use for this request only. A retry with the same key gets the first result and does not run again
+      description: >-
+        any text that you use for this request only. A retry with the same key gets the first result and does not run again. Use visible
+        ASCII characters
       schema: {type: string, minLength: 1, maxLength: 64}
     ForgetKey:
       name: Lockservice-Forget-Key
       in: header
-      description: with a new `Idempotency-Key`, the key of an earlier write that will never be sent again. The cell may forget its result
+      description: >-
+        with a new `Idempotency-Key`, the key of an earlier write that will never be sent again. The cell may forget its result. Name only
+        a key of the same session, and only if no duplicate can still arrive, so not after a retry or behind a proxy that repeats requests
       schema: {type: string, minLength: 1, maxLength: 64}
     Timeout:
       name: Lockservice-Timeout-Ms
@@ -2078,14 +2173,27 @@ components:
           type: integer
           format: int64
           minimum: 0
-          description: the `seq` of the last event that you have processed, 0 before the first
+          description: >-
+            the `seq` of the last event that you have processed, 0 before the first. Without it, each reply has all events, but `waitMs`
+            ends only for new ones
     LockRequest:
       type: object
       additionalProperties: false
       properties:
         mode: {type: string, enum: [exclusive, shared], default: exclusive}
-        waitMs: {type: integer, format: int64, minimum: 0, maximum: 60000, default: 0, description: how long to wait in the queue}
-        keepPlace: {type: boolean, default: false, description: keeps the queue entry when the wait ends}
+        waitMs:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 60000
+          default: 0
+          description: how long to wait in the queue. The wait also ends if the client disconnects
+        keepPlace:
+          type: boolean
+          default: false
+          description: >-
+            keeps the queue entry when the wait ends. If the credentials become invalid, it stays for one second, so that you can ask
+            again with new ones
         create:
           type: string
           enum: [ephemeral, permanent, never]
@@ -2100,11 +2208,15 @@ components:
           minimum: 0
           maximum: 60000
           default: 0
-          description: for how long nobody gets the lock after the session of its holder has expired
+          description: >-
+            for how long nobody gets the lock after the session of its holder has expired. Waiters keep their positions. A change of
+            leader starts the delay again, and a forced release ends it
         reclaim:
           type: string
           maxLength: 4096
-          description: the sequencer of an expired session of the same client, which gets its lock back at once
+          description: >-
+            the sequencer of an expired session of the same client, which gets its lock back at once. It gets a new token. The new session
+            needs the same principal and the same `client`, which must not be empty
     SequencerRequest:
       type: object
       additionalProperties: false
@@ -2117,7 +2229,10 @@ components:
       properties:
         kind: {type: string, enum: [directory], default: directory}
         ephemeral: {type: boolean, default: false, description: the directory is deleted when the session ends}
-        parents: {type: boolean, default: false, description: creates missing directories above}
+        parents:
+          type: boolean
+          default: false
+          description: creates missing directories above, and accepts a directory that exists
     AclRequest:
       type: object
       additionalProperties: false
@@ -2228,10 +2343,19 @@ components:
         sequencer: {type: string, maxLength: 4096, description: the lock grant is valid}
         session: {type: string, maxLength: 64, description: the session is alive}
         epoch: {type: integer, format: int64, minimum: 0, description: the leader has not changed}
-        turn: {type: integer, format: int64, minimum: 0, description: the new sequence number of the request's session if all guards hold. It keeps pipelined writes in order}
+        turn:
+          type: integer
+          format: int64
+          minimum: 0
+          description: >-
+            the new sequence number of the request's session if all guards hold. It keeps pipelined writes in order. The number starts at
+            0, and advances even if an operation fails. Without `from`, this guard always holds
         from: {type: integer, format: int64, minimum: 0, description: 'with `turn`: the session''s sequence number is at least this, and less than `turn`'}
     Operation:
       type: object
+      description: >-
+        `create` creates a file below an existing node. `update` replaces the content of an existing file, or sets `attributes`. `expect`
+        fails with `412` unless the node has the given counters or attribute; unlike a guard, it sees the operations before it.
       additionalProperties: false
       required: [op, name]
       properties:
@@ -2242,7 +2366,12 @@ components:
         ephemeral: {type: boolean, description: 'for `write`: a new file is deleted when the session ends'}
         mode: {type: string, enum: [exclusive, shared], description: 'for `acquire`, `exclusive` if it is missing'}
         sequential: {type: boolean, description: 'for `create`: appends to the name how many children the parent has had, in ten digits. The parent must not be the root'}
-        lifetime: {type: string, enum: [permanent, session, until-empty], description: 'for `create`, `permanent` if it is missing'}
+        lifetime:
+          type: string
+          enum: [permanent, session, until-empty]
+          description: >-
+            for `create`, `permanent` if it is missing. An `until-empty` file is deleted a while after its last child, unless it has its
+            own ACLs in a cell with strict ACLs
         attributes: {$ref: '#/components/schemas/Attributes'}
         contentWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
         attributeWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
@@ -2250,7 +2379,10 @@ components:
         oneOf: {type: array, maxItems: 64, items: {type: string}}
     Attributes:
       type: object
-      description: strings that the cell does not interpret, with 8,192 characters in all, or 65,536 for a znode. In `update`, an empty string removes its attribute
+      description: >-
+        strings that the cell does not interpret, with 8,192 characters in all, or 65,536 for a znode. In `update`, an empty string
+        removes its attribute. They count towards a transaction's read limit with each `read`, `write` and `update`, but not towards the
+        quotas on contents
       maxProperties: 16
       additionalProperties: {type: string}
     InstanceRequest:
@@ -2276,7 +2408,23 @@ components:
     Check:
       type: object
       additionalProperties: false
-      description: How the cell checks the instance. It needs exactly one of `http`, `https`, `grpc`, `grpcs` and `tcp`.
+      description: >-
+        How the cell checks the instance. It needs exactly one of `http`, `https`, `grpc`, `grpcs` and `tcp`. Register again to change it.
+        It then runs at once, and the status stays unless its target has changed.
+
+
+        A check goes only to the instance's own address. It follows no redirect, skips interim replies, and ignores the body. The final
+        status must come within 16 KiB and 128 lines or HTTP/2 frames, and with TLS within 64 KiB and 128 records. An attempt without a
+        reply fails only if no replica succeeds and a second one confirms the silence, unless no other running replica may check that
+        address. After three attempts in a row that cannot be run or confirmed, the check is `skipped`. Without credentials, each service
+        has a share of the leader's attempts and connections.
+
+
+        An attempt tries up to 32 allowed addresses of a host, and starts the next after at most 250 ms of silence. It fails if the name
+        does not exist or has no allowed address. A replica uses the servers and search domains of `/etc/resolv.conf`, and takes `ndots:0`
+        as `ndots:1`. It caches an answer for 30 s, or until an attempt does not pass. If DNS gives no address within a second, the
+        attempt uses the last known ones, or is skipped. A replica forgets them when it becomes the leader, or has not checked the
+        instance for three times the sum of `intervalMs`, `timeoutMs` and 1 s.
       properties:
         http: {type: string, maxLength: 256, description: a path that must answer a GET with a status from 200 to 299}
         https: {type: string, maxLength: 256, description: 'the same over TLS, with any certificate'}
@@ -2288,20 +2436,34 @@ components:
           writeOnly: true
           maxProperties: 16
           additionalProperties: {type: string, maxLength: 4096}
-          description: headers to send, such as `Host`. Only operators and the principal that registers them can read the values
+          description: >-
+            headers to send, such as `Host`. Only operators and the principal that registers them can read the values. `Host` also sets
+            the name for SNI. Not for `tcp`
         headerNames: {type: array, readOnly: true, description: the names of those headers, items: {type: string}}
         port: {type: integer, minimum: 1, maximum: 65535, description: by default that of the instance}
         intervalMs: {type: integer, minimum: 500, maximum: 3600000, default: 5000}
-        timeoutMs: {type: integer, minimum: 100, maximum: 30000, default: 2000}
+        timeoutMs:
+          type: integer
+          minimum: 100
+          maximum: 30000
+          default: 2000
+          description: from connecting to the reply, without the lookup of the host, a wait for the start, or a pause of the replica
         passes: {type: integer, minimum: 1, maximum: 100, default: 1, description: 'in a row, until the instance is up'}
-        failures: {type: integer, minimum: 1, maximum: 100, default: 2, description: 'in a row, until the instance is down'}
+        failures:
+          type: integer
+          minimum: 1
+          maximum: 100
+          default: 2
+          description: in a row, until the instance is down. The `reason` changes once as many attempts in a row have had the new one
         removeAfterMs:
           type: integer
           format: int64
           minimum: 1000
           maximum: 31536000000
           default: 86400000
-          description: the cell removes an instance without a session that is down for this long
+          description: >-
+            the cell removes an instance without a session that is down for this long. A restart of the cell restarts this time, and a
+            drain stops it
     DrainRequest:
       type: object
       additionalProperties: false
@@ -2348,7 +2510,11 @@ components:
         client: {type: string}
         principal: {type: [string, 'null'], description: the owner; null if it is anonymous or the cell has not recorded that}
         host: {type: [string, 'null'], description: the name that the client gave for its machine}
-        address: {type: [string, 'null'], description: the address from which the session was opened}
+        address:
+          type: [string, 'null']
+          description: >-
+            the address from which the session was opened. The cell ignores `X-Forwarded-For`. A lock shows `host` and `address` of its
+            first 1,000 holders and waiters to all who may read, acquire or free it, unless the replica lags
         leaseMs: {type: integer, format: int64}
         remainingMs: {type: [integer, 'null'], format: int64}
         metadata: {$ref: '#/components/schemas/Metadata'}
@@ -2409,7 +2575,8 @@ components:
         epoch: {type: integer, format: int64}
         events:
           type: array
-          description: up to 100 events that the session has not acknowledged
+          description: >-
+            up to 100 events that the session has not acknowledged. A reply also ends at about 64 KiB, and has up to 4 KiB of contents
           items: {$ref: '#/components/schemas/SessionEvent'}
     SessionEvent:
       type: object
@@ -2419,7 +2586,10 @@ components:
         seq: {type: integer, format: int64, description: 'grows with each event of the session, and may have gaps'}
         type:
           type: string
-          description: a type of `Event`, `lock-lost`, `invalidate`, `leader-changed` or `events-dropped`
+          description: >-
+            a type of `Event`; `lock-acquired` also for a lock that the session had queued for with `keepPlace`; `lock-lost` if a lock or
+            a kept queue entry was released by force or its node was deleted; `invalidate` if a cached node is about to change;
+            `leader-changed`; or `events-dropped` if too many events were unacknowledged
         revision: {type: integer, format: int64}
         index: {type: integer}
         name: {type: string}
@@ -2436,7 +2606,7 @@ components:
         count: {type: integer, format: int64, description: 'of `events-dropped`: how many'}
     InvalidReason:
       type: string
-      description: why a lock grant is no longer valid
+      description: why a lock grant is no longer valid. `superseded` means that the lock was granted again since
       x-extensible-enum: [released, superseded, session-ended, node-deleted]
     Grant:
       type: object
@@ -2522,7 +2692,9 @@ components:
         lockGeneration: {type: integer, format: int64}
     Stat:
       type: object
-      description: the metadata of a node
+      description: >-
+        the metadata of a node. It changes with the content, the ACLs and the lock of the node, and if a child is created or deleted. A
+        list of children changes with the stat of each child
       required:
         - name
         - kind
@@ -2559,7 +2731,9 @@ components:
         ledger: {$ref: '#/components/schemas/Ledger'}
     Ledger:
       type: object
-      description: Attributes and change counters. A node has them from the first `create` or `update` of itself, or `create` of a child. Missing if you may not read the node.
+      description: >-
+        Attributes and change counters. A node has them from the first `create` or `update` of itself, or `create` of a child. Missing if
+        you may not read the node. The event of the node's deletion has its last stat. The files of ACLs and services have no ledgers.
       required: [contentRevision, childRevision, contentWrites, attributeWrites, childrenCreated, untilEmpty, attributes]
       properties:
         contentRevision: {type: integer, format: int64, description: the revision that last wrote the content}
@@ -2768,6 +2942,9 @@ components:
         released: {type: boolean}
     EventType:
       type: string
+      description: >-
+        `lock-requested` means that a session did not get the lock at once. `session-expired` is sent only with `recursive` for the root,
+        and names its `client` only to operators.
       x-extensible-enum:
         - node-created
         - content-changed
@@ -2875,7 +3052,9 @@ components:
           description: the headers of the check, for operators and the principal that has registered them
         changes:
           type: array
-          description: up to 20 changes that this replica has seen, the newest first
+          description: >-
+            up to 20 changes that this replica has seen, the newest first. A restart loses them. If a verdict changes twice within one
+            step, or while the replica catches up from a checkpoint, the replica sees only the result
           items: {$ref: '#/components/schemas/InstanceChange'}
         revision: {type: integer, format: int64}
     RegisteredInstance:
@@ -2885,7 +3064,22 @@ components:
           required: [service, dns]
           properties:
             service: {type: string}
-            dns: {type: [string, 'null'], description: the DNS name of the instance; null if an ACL keeps it out of DNS or another service owns the label}
+            dns:
+              type: [string, 'null']
+              description: >-
+                the DNS name of the instance; null if an ACL keeps it out of DNS or another service owns the label.
+
+
+                A label has 1 to 63 letters, digits, hyphens and underscores, and begins and ends with a letter or digit. Case does not
+                matter. The name with the most specific ACL rule owns a label; the label itself counts as a name, even without such a
+                service. Among equals the oldest directory wins, also without instances. Another service shares the label only if the
+                owner has no ACL for `write`, or if that service both has and inherits the owner's. If instances differ only in case,
+                `SRV` and `PTR` give each a label of its own.
+
+
+                `SRV` has priority 0, the weight and the port, and adds the target's IP address. An IPv4 address in IPv6 form is an `A`
+                record. A service with only host names is a `CNAME` for one of them. Instances with the same address add up their weights.
+                `TXT` has `id=`, `tag=` and `KEY=` for metadata, without strings above 255 bytes and anything beyond 4,096 bytes in all.
             dnsTags:
               type: object
               description: the DNS name of each tag; missing without tags or without `dns`
@@ -3097,7 +3291,7 @@ components:
         index: {type: integer, description: the operation of a transaction}
         holders:
           type: array
-          description: of `lock-held`
+          description: the first 16 holders, of `lock-held`
           items: {$ref: '#/components/schemas/Holder'}
         waiters: {type: integer, description: of `lock-held`}
         remainingMs: {type: [integer, 'null'], format: int64, description: of `lock-delayed`}
