@@ -10,7 +10,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code lockctl completion}: prints a completion script. */
-@Command(name = "completion", description = "Prints a completion script for bash and zsh: source <(lockctl completion)")
+@Command(
+        name = "completion",
+        description = {
+            "Prints a completion script for bash and zsh: source <(lockctl completion)",
+            "In zsh, first run: autoload -U +X bashcompinit && bashcompinit"
+        })
 final class CompletionCommand implements Callable<Integer> {
     private final Console console;
 

@@ -18,9 +18,13 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl backup}: downloads a backup of the cell. */
 @Command(
         name = "backup",
-        description =
-                "Downloads a backup of the running cell. An existing FILE is replaced only after the new backup is complete."
-                        + " If it takes long, standard error shows the progress. lockservice-server.jar restores backups.")
+        description = {
+            "Downloads a backup of the running cell. An existing FILE is replaced only after the new backup is complete."
+                    + " If it takes long, standard error shows the progress. lockservice-server.jar restores backups.",
+            "The download goes to lockctl-NUMBER.part. Only you can read the file. --timeout limits"
+                    + " only the search for a replica. If that replica fails or is silent for 40 s, lockctl asks the"
+                    + " next one. It tries three times, or once for each address if that is more."
+        })
 public final class BackupCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "the file to write")
     private Path file = Path.of("");

@@ -20,9 +20,11 @@ import picocli.CommandLine.Option;
 /** {@code lockctl bench}: measures the throughput and latency of the cell. */
 @Command(
         name = "bench",
-        description =
-                "Measures the speed of the cell from this machine. Each client sends one operation after the other. Uses a"
-                        + " directory of its own, which it deletes at the end. Do not run it on a cell that others need.")
+        description = {
+            "Measures the speed of the cell from this machine. Each client sends one operation after the other. Uses a"
+                    + " directory of its own, which it deletes at the end. Do not run it on a cell that others need.",
+            "A new JVM is much slower, so compare only runs with the same --warm, against a warm cell."
+        })
 public final class BenchCommand extends CellCommand {
     private static final int MOST_CLIENTS = 256;
     private static final double MOST_SECONDS = 3_600;

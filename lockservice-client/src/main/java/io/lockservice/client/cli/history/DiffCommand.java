@@ -27,7 +27,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl diff}: compares two moments of a file or tree. The list of versions tells which names to read at both. */
-@Command(name = "diff", description = "Shows line by line how a file or directory has changed.")
+@Command(
+        name = "diff",
+        description = {
+            "Shows line by line how a file or directory has changed.",
+            "With --stale, the diff of a directory can miss a file whose versions are all gone."
+        })
 public final class DiffCommand extends PastCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory, which may have been deleted")
     private String name = "";

@@ -17,7 +17,10 @@ import picocli.CommandLine.Mixin;
             "Takes part in an election until it is stopped. While it leads, it runs COMMAND, and restarts it when it ends.",
             "The leader is the holder of the lock NAME. COMMAND gets the same environment as with `lockctl lock`, and is"
                     + " stopped before another candidate can lead. After that, lockctl is a candidate again. If the cell is"
-                    + " unreachable, also at the start, lockctl waits."
+                    + " unreachable, also at the start, lockctl waits.",
+            "If COMMAND keeps ending within 10 s, the pause grows to half a minute. When the leadership is"
+                    + " lost, lockctl also stops what earlier runs have left in the background, and joins the end of"
+                    + " the queue."
         })
 public final class ElectCommand extends CellCommand {
     private static final long FIRST_PAUSE_MS = 1_000;

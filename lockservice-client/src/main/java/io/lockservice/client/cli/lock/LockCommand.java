@@ -22,7 +22,27 @@ import picocli.CommandLine.Option;
             "Acquires a lock, runs COMMAND while the lock is held, and returns the exit status of COMMAND.",
             "COMMAND gets the environment variables LOCKSERVICE_TOKEN, LOCKSERVICE_SEQUENCER, LOCKSERVICE_LOCK,"
                     + " LOCKSERVICE_CELL and LOCKSERVICE_RUN. If the lock may be lost, COMMAND and the processes that it has"
-                    + " started are stopped (TERM, then KILL) before anyone else can get the lock, and the exit status is not 0."
+                    + " started are stopped (TERM, then KILL) before anyone else can get the lock, and the exit status is not 0.",
+            "Without --wait, lockctl waits through outages, and joins the end of the queue again if its"
+                    + " session expires. KILL comes after --grace, but at the latest half a second before the lease"
+                    + " ends, or a tenth of the lease if that is less. --lease and --min-hold take up to a day, and"
+                    + " --lock-delay up to a minute.",
+            "Ctrl-C, TERM, HUP, USR1 and ALRM stop COMMAND too. lockctl then releases the lock, and"
+                    + " returns 128 plus the signal's number. If the cell does not answer within 5 s, the lock stays"
+                    + " until the lease ends. Java keeps QUIT and USR2 for itself, so send those to COMMAND. As the"
+                    + " first process of a container, lockctl also stops orphans, which remain as zombies without"
+                    + " `docker run --init`.",
+            "COMMAND gets its arguments byte for byte, your environment and your three standard streams."
+                    + " You can leave out --, unless the arguments include it or a long option of lockctl. If they"
+                    + " are invalid in Java's locale, lockctl starts COMMAND through /bin/sh and env on Linux, and ps"
+                    + " briefly shows variables such as db.password; other systems refuse them. A lockctl inside"
+                    + " COMMAND uses the same certificate and token file, and the replicas that were known at its"
+                    + " start.",
+            "The cell counts the rest of --min-hold, and a new leader counts it again. It ends early if"
+                    + " COMMAND cannot be started, the lock is released by force, or the lease runs out. --permits"
+                    + " shares its semaphore with Java's DistributedSemaphore. While that is in use, another number"
+                    + " fails at once with status 1, whatever -E says.",
+            "`lockctl elect` and `lockctl register` pass arguments and streams to COMMAND in the same way."
         })
 public final class LockCommand extends CellCommand {
     private static final double LONGEST_WAIT_SECONDS = 1e9;

@@ -21,7 +21,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl locks}: lists locks with their holders and waiting clients. */
-@Command(name = "locks", description = "Lists the locks that are held or waited for, with their holders.")
+@Command(
+        name = "locks",
+        description = {
+            "Lists the locks that are held or waited for, with their holders.",
+            "If a lock has tens of thousands of holders and waiters, it shows the first 100 of each."
+        })
 public final class LocksCommand extends CellCommand {
     /** How many holders and waiters each lock shows if one has too many for a reply. */
     private static final int ENTRIES = 100;

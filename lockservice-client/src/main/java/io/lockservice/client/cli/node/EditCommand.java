@@ -26,8 +26,12 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl edit}: lets the user's editor change a file. The local copy stays whenever it may have text that the cell lacks. */
 @Command(
         name = "edit",
-        description = "Opens a file in the editor that VISUAL or EDITOR names, and saves it unless somebody else has"
-                + " changed it meanwhile.")
+        description = {
+            "Opens a file in the editor that VISUAL or EDITOR names, and saves it unless somebody else has"
+                    + " changed it meanwhile.",
+            "It also saves nothing if the editor fails or the text is empty. Your text then stays in a"
+                    + " local file. An editor with its own window must wait, as with EDITOR='code --wait'."
+        })
 public final class EditCommand extends CellCommand {
     /** No person is done this quickly. The editor has probably left its window open in the background. */
     private static final long HASTY_NANOS = TimeUnit.SECONDS.toNanos(2);

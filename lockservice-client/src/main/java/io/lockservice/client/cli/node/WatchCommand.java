@@ -34,7 +34,15 @@ import picocli.CommandLine.Parameters;
  * replica after the last printed event, so no event is missing or printed twice. If the cell was recreated, it continues with
  * the first event of the new cell.
  */
-@Command(name = "watch", description = "Prints the changes of a node and its direct children until it is stopped.")
+@Command(
+        name = "watch",
+        description = {
+            "Prints the changes of a node and its direct children until it is stopped.",
+            "If its replica fails, it continues at another one, with no event missing or repeated. It ends"
+                    + " after a restore, or if its next events are dropped or too large. If the cell was recreated,"
+                    + " it says so and continues with the new cell's first event. It also does that if all replicas"
+                    + " were replaced while it could not reach them, and may then repeat events."
+        })
 public final class WatchCommand extends CellCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory; it need not exist yet")

@@ -41,7 +41,12 @@ import picocli.CommandLine.Parameters;
         description = {
             "Takes instances out of service: they keep running, but callers no longer find them.",
             "This lasts until --undo, also if an instance registers again. The reason is shown with the instance."
-                    + " An instance that registers later under a new id is not drained."
+                    + " An instance that registers later under a new id is not drained.",
+            "--all and --address go on after a refusal. The exit status is 1 if the cell refused an"
+                    + " instance, or none matched. --address matches any spelling of an address, but looks up no"
+                    + " name. With --undo, both end every matching drain, including earlier ones and those of"
+                    + " instances that are gone. A drain made with --absent has no address.",
+            "To drain a machine, repeat --address for each of its addresses and host names."
         })
 public final class DrainCommand extends CellCommand {
     /** Enough for the cell to write many drains at once, and far below a tenant's share of its requests. */

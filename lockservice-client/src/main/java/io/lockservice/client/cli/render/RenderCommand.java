@@ -25,7 +25,21 @@ import picocli.CommandLine.Parameters;
         description = {
             "Keeps a file up to date from services and files of the cell, and runs a command after each change.",
             "The template is Mustache, such as:",
-            "  {{#service web}}server {{ipAndPort}};{{/service web}}"
+            "  {{#service web}}server {{ipAndPort}};{{/service web}}",
+            "lockctl reads it once, at its start. It looks up hosts eight at a time, new ones first, and"
+                    + " at its start waits for all of them. It leaves a hanging replica within 7 s. A change of its"
+                    + " rights to files can take a minute or more to show.",
+            "`services` needs the right to list services, and reads them all after each change and every"
+                    + " 20 s, so `service` is cheaper. It has only host names of up to 63 characters in lower case,"
+                    + " because a proxy would take A-web for a-web. Without a tag, it includes services that have"
+                    + " just lost their last instance.",
+            "An instance, a tag or a file of a directory is left out if an inserted value is not one word,"
+                    + " also in three braces. So is an instance without a valid address.",
+            "FILE may be a symbolic link. A new FILE follows the umask and the default ACL. If lockctl may"
+                    + " not set the group, it refuses a FILE whose mode lets the group decide who can read it, or"
+                    + " gives the group fewer rights than others.",
+            "A failed COMMAND is repeated with pauses of up to 30 s, also by the next lockctl, because"
+                    + " .FILE.lockctl-due stays beside FILE. With --once, the exit status is then 1."
         })
 public final class RenderCommand extends CellCommand {
     private static final double HOUR_SECONDS = 3_600;

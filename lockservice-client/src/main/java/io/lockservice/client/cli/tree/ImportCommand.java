@@ -28,8 +28,17 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl import}: copies a local directory into the cell. */
 @Command(
         name = "import",
-        description = "Copies a local directory into the cell. Writes only what differs, and overwrites no change that"
-                + " somebody makes meanwhile.")
+        description = {
+            "Copies a local directory into the cell. Writes only what differs, and overwrites no change that"
+                    + " somebody makes meanwhile.",
+            "One transaction holds 64 changed files or about 125 in new directories, with 750 KiB"
+                    + " together. A larger import says so first, prunes last, waits at the rate limit, and continues"
+                    + " after a change of leader. --quiet and --json also hide the command that undoes the import.",
+            "--prune refuses a directory with nothing to copy, and keeps a node whose lock is in use at"
+                    + " the start. In the root it keeps acl and services, unless DIR has them. Without --prune, a"
+                    + " file cannot become a directory, or the reverse. An import never overwrites an ephemeral node.",
+            "`lockctl export --help` explains the patterns and names."
+        })
 public final class ImportCommand extends CopyCommand {
     /** The directories in the root that the cell itself reads. */
     private static final List<String> OF_THE_CELL = List.of(NamedAcls.DIRECTORY, "services");
