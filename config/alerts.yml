@@ -133,6 +133,7 @@ groups:
           runbook_url: docs/running/troubleshooting.md#a-lock-is-stuck
 
       - alert: LockserviceClock
+        # If this fires for all replicas, the clock of Prometheus is wrong.
         expr: abs(lockservice_time_seconds - timestamp(lockservice_time_seconds)) > 5
         for: 1m
         labels: {severity: warning}

@@ -37,12 +37,15 @@ replicas:
 # format, and a replica reads them again when they change. Relative paths start at the directory of this file. {id} stands for the
 # id of the replica, so that all replicas can have the same file. The default paths, shown here, are those of `lockctl certs`.
 # Without this section there is no TLS, which is only safe on a private network. See docs/running/certificates.md.
-#   certificate  The certificate of the replica. With `http: true` its common name must be replica-{id}.
-#   key          Its key, without a passphrase.
+#   certificate  The certificate of the replica. With `http: true` its common name must be replica-{id}. That name has no special
+#                rights as a client. The certificate needs the replica's hosts as alternative names. An extended key usage must have
+#                both serverAuth and clientAuth. Intermediate certificates follow it in the file.
+#   key          Its key, without a passphrase: RSA, RSA-PSS, EC, Ed25519 or Ed448. Connections use TLS 1.2 or newer.
 #   authority    The certificate of the CA that signs for all replicas, and for clients if `http` is true. A replica accepts
 #                no other certificates.
 #   withdrawn    Revoked certificates, as `lockctl certs --revoke` writes them, or revocation lists (CRLs). A file
-#                that is named here must exist. Default: withdrawn.txt beside the CA's certificate, if it exists.
+#                that is named here must exist. Default: withdrawn.txt beside the CA's certificate, if it exists. The signature and
+#                dates of a CRL are not checked.
 #   http         true: the HTTP port speaks HTTPS. false: only the connections between replicas use TLS. Default: false.
 #
 # tls:
@@ -60,9 +63,13 @@ replicas:
 #              Default: operator.
 #   tokens     A file with a line for each token: the principal and the hash of the token, as `lockctl token PRINCIPAL` prints it.
 #              Changes take effect within seconds, without a restart. A relative path starts at the directory of this file.
-#   jwt        JSON Web Tokens of a login service. The claim `sub` is the principal, and `exp` must be there.
+#   jwt        JSON Web Tokens of a login service. The claim `sub` is the principal, and `exp` must be there. A `kid` must be a
+#              string.
 #     keys     The public keys of the service: a JWKS file, or keys or certificates in PEM format.
-#              Changes take effect within seconds.
+#              Changes take effect within seconds. The dates of certificates do not matter. Unless its `alg` names one algorithm, an
+#              RSA key of 2,048 bits or more allows RS256 to RS512 and PS256 to PS512. P-256, P-384 and P-521 allow ES256, ES384 and
+#              ES512, by the curve. Ed25519 and Ed448 allow EdDSA, also under the curve's name. Other keys, and keys for encryption,
+#              are ignored and logged.
 #     issuer   The claim `iss`.
 #     audience The claim `aud`, or one of several.
 #     leewayMs [0 to 3600000] How much the clocks of the service and the replica may differ. Default: 60000.
@@ -82,7 +89,8 @@ vertx:
 
 http:
   # [1 to 1000000] Largest number of open connections. A reserve of further ones serves only health checks, operators, DELETE
-  # requests and keep-alives. With HTTPS, as many again may be in their TLS handshake.
+  # requests and keep-alives. With HTTPS, as many again may be in their TLS handshake. Except for an operator, a connection from the
+  # reserve serves one request, and a keep-alive on it does not wait.
   # The limit for open files of the process must be higher.
   maxConnections: 10000
   # [1024 to 8388608] Largest body of a request.
@@ -91,7 +99,8 @@ http:
   # https://dashboard.example:8443. Write '*' with the quotes for all origins. Default: none.
   allowedOrigins: []
   # Anonymous callers may use these host names, besides localhost, IP addresses and the hosts of the replicas. Add the name of
-  # your proxy, or write '*' with the quotes for all. Default: none on loopback; all with mode: open.
+  # your proxy, or write '*' with the quotes for all. Default: none on loopback; all with mode: open. The name host.docker.internal
+  # and its equivalents in Podman, minikube and Testcontainers need no entry. Health checks may use any name.
   allowedHosts: []
 
 dns:
@@ -108,24 +117,29 @@ dns:
 #               anonymous. A cell with tokens or certificates refuses anonymous callers, unless it has `security.mode: open`.
 #   jaasFile    A JAAS file whose section `Server` has SASL passwords or names a Kerberos keytab, as for ZooKeeper. Changes take
 #               effect within seconds. A relative path starts at the directory of this file, and {id} stands for the id of the
-#               replica. Default: none, and SASL logins fail.
+#               replica. Default: none, and SASL logins fail. Only the options user_NAME, keyTab and principal count. An unusable
+#               file stops the start, but a running replica keeps the former content, and connections keep their logins. A relative
+#               keyTab starts at the directory of the JAAS file. A replica never asks the KDC. It takes the default realm from
+#               /etc/krb5.conf or -Djava.security.krb5.conf, or else from its principal.
 zookeeper:
   # plainPrincipal: legacy
   # jaasFile: zookeeper.jaas
   #
-  # false: TLS clients without a certificate get plainPrincipal too.
+  # false: TLS clients without a certificate get plainPrincipal too. A certificate that a client sends still counts.
   requireCertificate: true
-  # true: a client must log in by SASL before any other request.
+  # true: a client must log in by SASL before any other request. Otherwise it gets SessionClosedRequireSaslAuth and is disconnected,
+  # on both ports. It can still use the four-letter words, and open sessions that count for its principal's quotas.
   requireSasl: false
   # The logins to which no ACL of a znode applies, such as [sasl:admin, 'digest:super:HASH', 'x509:CN=admin,O=Example']. The ACLs
   # of the cell still apply to them.
   superusers: []
-  # With both, the Kerberos principal hbase/host1@EXAMPLE.COM of the default realm is sasl:hbase in the ACLs of znodes.
+  # With both, the Kerberos principal hbase/host1@EXAMPLE.COM of the default realm is sasl:hbase in the ACLs of znodes. A principal
+  # of another realm keeps its full name. ZooKeeper has the same keys.
   kerberos:
     removeHostFromPrincipal: false
     removeRealmFromPrincipal: false
   # [1000 to 72000000] A client that asks for a shorter or longer session timeout gets these. With its usual tickTime of 2000,
-  # ZooKeeper has 4000 and 40000.
+  # ZooKeeper has 4000 and 40000. An existing session keeps its timeout, even when it reconnects.
   minSessionTimeoutMs: 1000
   maxSessionTimeoutMs: 600000
 
@@ -138,7 +152,8 @@ checks:
 files:
   # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell. A znode can always have 1 MiB.
   maxContentBytes: 262144
-  # [100 to 86400000] A file with the lifetime `until-empty` is deleted one to two such periods after its last child.
+  # [100 to 86400000] A file with the lifetime `until-empty` is deleted one to two such periods after its last child. ZooKeeper's
+  # containers are such files. With strict ACLs, one stays if its ACLs in the cell are not the inherited ones.
   emptyKeepMs: 30000
 
 paxos:
@@ -213,13 +228,15 @@ checkpoint:
 digest:
   # [100 to 1000000000] The replicas compare their states each time the log has grown by this many slots. A replica whose
   # state has diverged from the majority's stops. A small value detects a divergence sooner, but each comparison
-  # takes a slot.
+  # takes a slot. A diverged replica keeps its own state, and sends it to no other, if it gets none within 20 times paxos.leaseMs
+  # after its next start.
   everySlots: 10000
 
 disk:
   # [16777216 to 1099511627776] A disk counts as nearly full if its free space is less than this plus the size of the newest
   # checkpoint. Unless a majority of the replicas has enough space, the cell refuses requests that make its state larger: see
-  # "Disk full" in docs/running/troubleshooting.md. Twice journal.segmentBytes is a good value.
+  # "Disk full" in docs/running/troubleshooting.md. Twice journal.segmentBytes is a good value. A disk also counts as nearly full if
+  # the reserve cannot be written.
   lowBytes: 134217728
   # [16777216 to 1073741824] Size of a file that keeps disk space for the journal. A replica whose disk is full uses it, so that
   # clients can still release locks, delete nodes and close sessions.
@@ -229,29 +246,40 @@ disk:
 # the copy.
 backup:
   # The directory for backups. It must exist on every replica: either on a disk that all of them share, or on each machine's
-  # own disk. A relative path starts at the directory of this file. Default: none, and there are no scheduled backups.
+  # own disk. A relative path starts at the directory of this file. Default: none, and there are no scheduled backups. The cell
+  # never creates the directory, so that you notice a disk that is not mounted. A backup leaves at least 64 MiB free. After a
+  # failure, the leader logs a warning and retries at growing intervals.
   #
   # directory: /backups
   #
   # [60000 to 2592000000] Time between two backups. It counts from the newest backup in the directory, so a restart does not
   # cause an extra one.
   everyMs: 21600000
-  # [1 to 10000] How many backups of this cell to keep. Older ones are deleted after a new one is complete.
+  # [1 to 10000] How many backups of this cell to keep. Older ones are deleted after a new one is complete. Backups of a former cell
+  # with the same name count too, and are deleted first.
   keep: 14
 
 calls:
   # [1 to 1000000] Largest number of client requests that a replica handles at the same time, including those that wait for a
   # lock. Further requests are refused as overloaded. Keep-alives of sessions are counted separately, with the same limit.
-  # Further keep-alives are answered without a wait.
+  # Further keep-alives are answered without a wait. A session can have four waiting keep-alives. A fifth makes the leader answer
+  # the oldest.
   maxOpen: 10000
   # [128 to 20000] Largest number of parts in a multi of a ZooKeeper client. A replica does nothing else while it applies one, and
-  # 10,000 creations can take a second. So raise paxos.leaseMs together with this.
+  # 10,000 creations can take a second. So raise paxos.leaseMs together with this. A multi can also have at most 1 MiB of ACLs of
+  # updated znodes, and 1 MiB of the client's logins, which count once for each part.
   maxParts: 2000
   # [65536 to 1073741824] Size of the large writes that a replica keeps in flight at a time. A write is large if it has more
-  # than 1/256 of this. A larger window moves more data over long round trips, but small writes wait longer behind it.
+  # than 1/256 of this. A larger window moves more data over long round trips, but small writes wait longer behind it. Once the
+  # window is full, further large writes wait at the replica, and get 503 if they are still queued at their timeout. Reads and
+  # keep-alives bypass the queue. So do lock requests and small writes, unless a write of their channel is queued.
   windowBytes: 262144
-  # [100 to 1000000000] Keep-alives a second that the leader can always answer. It counts two per lease for each session,
-  # although the Java client sends about four. It accepts further sessions only gradually, and only while it keeps up.
+  # [100 to 1000000000] Keep-alives a second that the leader can always answer. It counts two per lease for each session, and at
+  # least one every 20 s. The Java client sends about four per lease, so lower this if your machines cannot answer twice as many.
+  # Beyond this, new sessions may add a quarter of this load each second, while the leader is late for less than a quarter of its
+  # time. A reserve of another eighth admits operators, and authenticated principals with less than an eighth of all sessions. A
+  # replica also refuses a new session on a channel if the request has waited half a second in the queue that it shares with
+  # keep-alives.
   sureKeepAlives: 2000
 
 bus:
@@ -264,6 +292,9 @@ bus:
 # disks have limits of their own. A refusal has the status 429 and names the key. Deleting and releasing always works.
 # One principal gets at most eight ninths of a limit that all share, such as `nodes`, `watches`, calls.maxOpen or
 # http.maxConnections, and operators have an eighth more. See docs/running/quotas.md.
+# Writes in flight count, but two races can exceed a quota. Requests that reach a free lock together can exceed `lockWaiters`. A
+# transaction and a concurrent write can both reuse the bytes that were freed in one file. Earlier versions of files are dropped
+# in rounds, with a pause of one second between them, and one more for every 10,000 versions.
 quotas:
   # [1 to 2147483647] Number of files and directories.
   nodes: 10000000
@@ -276,15 +307,18 @@ quotas:
   # [1 to 1099511627776]
   directoryContentBytes: 68719476736
   # The same for the files and directories that one principal has created, no matter who writes to them. What anonymous callers have
-  # created does not count, and neither does what a version without this quota has stored. Operators can always write.
+  # created does not count, and neither does what a version without this quota has stored. Neither quota applies to operators
+  # or anonymous callers.
   # [1 to 2147483647]
   principalNodes: 10000000
   # [1 to 1099511627776]
   principalContentBytes: 68719476736
   # [1 to 2147483647] Number of sessions of one principal. All anonymous callers together are one principal.
   principalSessions: 1000000
-  # [1 to 2147483647] Requests that one principal may make to one replica in a second. Each operation of a transaction
-  # counts. Keep-alives, releases, deletions and the requests of operators do not.
+  # [1 to 2147483647] Requests that one principal may make to one replica in a second. Anonymous callers share one rate.
+  # Keep-alives, releases, deletions and the requests of operators do not count. Each operation of a transaction's longer branch
+  # counts, and a malformed transaction counts as one request. If a transaction exceeds the rate, the cell runs it and refuses the
+  # next requests instead. That can last longer than Retry-After.
   principalRequests: 100000
   # [1 to 2147483647] Number of locks that one session holds or waits for.
   sessionLocks: 100000
@@ -298,13 +332,19 @@ quotas:
 # Each replica writes one line of JSON for each change of members, leadership, ACLs or other callers' resources, for each
 # backup that a client downloads, and for refused callers: to <data directory>/audit/audit.0.log. Refusals, and floods of changes by
 # callers other than operators, have a series of files each beside it. The limits apply to each of the three series.
+# Those callers may fill the first half of a file of changes, and each of them a sixteenth. Up to ten refusals a second get a line,
+# and `refusalsLeftOut` in the next line counts the others.
+# In a line, `proof` is the kind of credentials, and `node` the refused node, if known. A refused path is cut after 256 characters.
+# ACLs are in `read`, `write`, `change` and `recursive`, and the rule of a history in `versions` and `keepMs`. If an ACL file is
+# deleted with an expiring session, every replica logs the principal `the cell`.
 audit:
   # [1024 to 1073741824] When the file has this size, it becomes audit.1.log, and a new one begins.
   fileBytes: 16777216
   # [1 to 1000] How many files to keep.
   files: 10
 
-# The log goes to standard error, one line for each event, with times in UTC.
+# The log goes to standard error, one line for each event, with times in UTC and control characters escaped. To send it elsewhere,
+# pass -Djava.util.logging.config.file=FILE. The formatter for JSON is io.lockservice.server.logging.JsonLines.
 log:
   # text, or json with an object on each line: time, level, logger, message, and error if there is a stack trace.
   format: text

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Quarantines data that can no longer be trusted, and keeps it as evidence in a directory {@code set-aside-<n>} inside the data directory.
  * The data is durably marked before anything is moved, so a crash cannot bring it back into use.
  *
+ * <p>A replica with quarantined data never bootstraps a new cell, even if the other replicas have new disks.
+ *
  * <p>Threading: except for {@link #distrust}, the caller must hold the data directory's lock. All methods block.
  */
 public final class SetAside {

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * this replica applies it, so neither its client nor a leader has to be there any more. If the replica never sees the write, it
  * records what was asked for.
  *
+ * <p>In that case the outcome is {@code unknown} unless the leader has answered, and an operator's deletion has the action
+ * {@code delete}.
+ *
  * <p>Threading: any thread, but the methods of {@link CallObserver} belong to the replica's steps.
  */
 public final class AuditTrail implements Audit, CallObserver, AutoCloseable {

@@ -29,7 +29,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The four-letter words with which monitoring and clients ask about a server. Parsers expect ZooKeeper's labels, in its order. */
+/**
+ * The four-letter words with which monitoring and clients ask about a server. Parsers expect ZooKeeper's labels, in its order.
+ *
+ * <p>Unlike in ZooKeeper, {@code envi} has only the versions, {@code zk_approximate_data_size} counts no paths, and {@code wchs} counts
+ * watches of all kinds, once for each connection and path.
+ */
 final class FourLetterWords {
     /** Clients choose their requests by this version. */
     private static final String PROTOCOL = "3.9.0";

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that was acknowledged before the request, unless the request allows stale data or names a revision. The request waits for as
  * long as the replica works on the checkpoint.
  *
+ * <p>After 60 s without progress the reply is 503. Until then, a {@code 100 Continue} every 40 s makes proxies keep the connection.
+ *
  * <p>Threading: the event loop.
  */
 public final class CheckpointDownload {
