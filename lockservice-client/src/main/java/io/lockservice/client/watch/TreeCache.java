@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * state, and listeners get {@code interrupted}.
  *
  * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait meanwhile. It loads
- * on average at most 10 kB/s, so 100,000 small files reload only about every 70 minutes.
+ * on average at most 10 kB/s, so 100,000 small files reload only about every 70 minutes. The leader answers these loads, so
+ * 1,000 copies can cost it 10 MB/s.
  */
 public final class TreeCache implements AutoCloseable {
     /** A change of the client's rights may have no event that the client sees. Only another load shows it. */

@@ -5,7 +5,8 @@
  * creates, may use the library.
  *
  * <p><b>Properties.</b> An empty value counts as not set. A client bean of your own gets neither the properties nor the customizers.
- * A property without effect causes a warning, but the start fails if a role cannot be elected.
+ * A property without effect causes a warning, but the start fails if a configured role has no election: Spring Integration is
+ * missing, none of several clients is primary, or the property of the roles is mistyped.
  *
  * <p><b>Registration.</b>
  *
@@ -28,11 +29,12 @@
  *   <li>A candidate keeps the JVM running until the context is closed, and keeps trying if the cell refuses it. A child context does
  *       not elect a role that its parent elects.
  *   <li>The listeners of a role run in order on its own thread, which is not a daemon. There, {@code stop()} of any role returns at
- *       once. The executor and error handler of your multicaster do not apply, unless you call {@code setLeaderEventPublisher}.
- *   <li>If a listener throws, the others are still called, and the lock is released. After {@code OnGrantedEvent}, the instance is a
- *       candidate again after a pause. The leader also steps down if an endpoint fails to start.
+ *       once. The executor and error handler of your multicaster do not apply. If you call {@code setLeaderEventPublisher},
+ *       your publisher calls the listeners.
+ *   <li>If a listener throws, the others are still called, and the lock is released. If that happens at {@code OnGrantedEvent},
+ *       the instance is a candidate again after a pause. The leader also steps down if an endpoint fails to start.
  *   <li>If a listener of {@code OnGrantedEvent} does the work itself, later listeners and the endpoints wait for it. When the
- *       leadership ends, it is interrupted, and the rest get only {@code OnRevokedEvent}.
+ *       leadership ends, it is interrupted, and the rest get only {@code OnRevokedEvent}, for work that never began.
  *   <li>An endpoint with a role ignores {@code autoStartup}, unless it is created after the context has started. Such an endpoint
  *       needs {@code autoStartup(false)}, and starts at the next {@code OnGrantedEvent}. A poller with a role polls only on the
  *       leader, even if you start it. A hand-over waits for messages up to {@code spring.lifecycle.timeout-per-shutdown-phase}.
@@ -51,7 +53,7 @@
  *
  * <p><b>Reading settings.</b> The cell is read directly after Spring Boot's own files, so post-processors and logging see its values.
  * If a post-processor provides or decrypts the address or the token, the cell is read later, and the post-processors miss its values
- * until the first change.
+ * until the first change. To keep a token out of the files, use {@code lockservice.bearer-token-file} instead.
  *
  * <ul>
  *   <li>The files rank as a local import in the same place would: a later import overrides them, except those of profiles. If a

@@ -26,12 +26,12 @@ import picocli.CommandLine.Parameters;
                     + " too. It overwrites no change that somebody makes meanwhile.",
             "One transaction holds 500 changes with 1 MiB together. A larger rollback first prints a"
                     + " warning and the way back. One rollback covers up to 50,000 names with a history. It keeps a"
-                    + " newer node whose lock is in use, and names for which a deeper rule keeps no history. A dry"
-                    + " run lists up to 1,000 changes, and does not check quotas.",
+                    + " newer node whose lock is in use, and leaves alone what a deeper rule keeps no history of."
+                    + " A dry run lists up to 1,000 changes, and does not check quotas.",
             "A moment means just after that revision or millisecond. A time without a zone is in this"
                     + " machine's zone, and today if it has no date. Ages, such as 1h30m or '2 days ago', use this"
-                    + " machine's clock.",
-            "If it refuses to restore protected content that the new readers may see, use cat --revision and put."
+                    + " machine's clock. lockctl refuses a date without a time, a time in the future, and a local time"
+                    + " that a change of the clocks has left out or repeated."
         })
 public final class RollbackCommand extends PastCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory, which may have been deleted")

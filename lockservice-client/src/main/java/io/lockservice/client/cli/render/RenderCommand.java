@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
                     + " rights to files can take a minute or more to show.",
             "`services` needs the right to list services, and reads them all after each change and every"
                     + " 20 s, so `service` is cheaper. It has only host names of up to 63 characters in lower case,"
-                    + " because a proxy would take A-web for a-web. Without a tag, it includes services that have"
-                    + " just lost their last instance.",
+                    + " because a proxy would take A-web for a-web. Without a tag, a service stays listed for an"
+                    + " hour after it has lost its last instance.",
             "An instance, a tag or a file of a directory is left out if an inserted value is not one word,"
                     + " also in three braces. So is an instance without a valid address.",
             "FILE may be a symbolic link. A new FILE follows the umask and the default ACL. If lockctl may"

@@ -1469,8 +1469,9 @@ paths:
       summary: List the instances that are up, for Traefik's HTTP provider
       description: >-
         A name that is not a DNS label in lower case gets a checksum, as in `web-2d847eb1` for `Web`. If two services have one label, only
-        its owner is published. Traefik answers `503` for a service with no instance up, which keeps its router as long as it is listed,
-        and for good if it is in `names`. Different weights need Traefik 3. The limit is 4 MiB as for Prometheus, about 100,000 servers.
+        its owner is published. Traefik answers `503` for a service with no instance up, which keeps its router while the cell lists it:
+        for an hour after its last instance has gone, or for good if it is in `names`. Different weights need Traefik 3. The limit is
+        4 MiB as for Prometheus, about 100,000 servers.
       parameters:
         - name: domain
           in: query
@@ -2349,7 +2350,8 @@ components:
           minimum: 0
           description: >-
             the new sequence number of the request's session if all guards hold. It keeps pipelined writes in order. The number starts at
-            0, and advances even if an operation fails. Without `from`, this guard always holds
+            0, and advances even if an operation fails. Without `from`, this guard always holds. The leader announces such a write to all
+            replicas at once
         from: {type: integer, format: int64, minimum: 0, description: 'with `turn`: the session''s sequence number is at least this, and less than `turn`'}
     Operation:
       type: object
@@ -2872,7 +2874,7 @@ components:
           description: the rule that counts for the name
           oneOf: [{$ref: '#/components/schemas/HistoryRule'}, {type: 'null'}]
         versions: {type: array, items: {$ref: '#/components/schemas/Version'}}
-        next: {type: [string, 'null'], description: 'if there may be more: send it as `after` to get the next page'}
+        next: {type: [string, 'null'], description: 'if there may be more, even after an empty page: send it as `after`'}
     Version:
       type: object
       description: a version of a node, with the change that has made it
@@ -3066,20 +3068,7 @@ components:
             service: {type: string}
             dns:
               type: [string, 'null']
-              description: >-
-                the DNS name of the instance; null if an ACL keeps it out of DNS or another service owns the label.
-
-
-                A label has 1 to 63 letters, digits, hyphens and underscores, and begins and ends with a letter or digit. Case does not
-                matter. The name with the most specific ACL rule owns a label; the label itself counts as a name, even without such a
-                service. Among equals the oldest directory wins, also without instances. Another service shares the label only if the
-                owner has no ACL for `write`, or if that service both has and inherits the owner's. If instances differ only in case,
-                `SRV` and `PTR` give each a label of its own.
-
-
-                `SRV` has priority 0, the weight and the port, and adds the target's IP address. An IPv4 address in IPv6 form is an `A`
-                record. A service with only host names is a `CNAME` for one of them. Instances with the same address add up their weights.
-                `TXT` has `id=`, `tag=` and `KEY=` for metadata, without strings above 255 bytes and anything beyond 4,096 bytes in all.
+              description: the DNS name of the instance; null if an ACL keeps it out of DNS or another service owns the label
             dnsTags:
               type: object
               description: the DNS name of each tag; missing without tags or without `dns`
