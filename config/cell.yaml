@@ -120,7 +120,7 @@ dns:
 #               replica. Default: none, and SASL logins fail. Only the options user_NAME, keyTab and principal count. An unusable
 #               file stops the start, but a running replica keeps the former content, and connections keep their logins. A relative
 #               keyTab starts at the directory of the JAAS file. A replica never asks the KDC. It takes the default realm from
-#               /etc/krb5.conf or -Djava.security.krb5.conf, or else from its principal.
+#               /etc/krb5.conf or -Djava.security.krb5.conf, or else from its principal. `check --replica ID` tests the file.
 zookeeper:
   # plainPrincipal: legacy
   # jaasFile: zookeeper.jaas

@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the leader knows about all other members, voters and learners. */
+/**
+ * What the leader knows about all other members, voters and learners.
+ *
+ * <p>A follower that stops answering gets only heartbeats until it answers again.
+ */
 final class Followers {
     /** A follower's last reported slot is up to one heartbeat old, so one that is this far behind can still take over. */
     private static final long CAN_LEAD_BEHIND_SLOTS = 1_000;

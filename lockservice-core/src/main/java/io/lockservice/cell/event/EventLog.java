@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The newest events. They are part of the replicated state, so every replica has the same ones, even after a restart. A client
  * can continue to read them at any replica.
+ *
+ * <p>Events are dropped in blocks of 1,024, counted since the cell began, so that every replica drops the same ones. At least 100,000 are
+ * kept, unless they exceed their share of the heap. Long names and ACLs of znodes end a block early, because the newest block is never
+ * dropped.
  */
 public final class EventLog implements Table {
     /** At least this many events are kept, unless they take more than their share of the heap. */

@@ -19,7 +19,11 @@ import io.lockservice.wire.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a write that was not executed before may go into the log, and proposes it. */
+/**
+ * Decides whether a write that was not executed before may go into the log, and proposes it.
+ *
+ * <p>It checks in this order: version, size of contents, disks, heap, quotas, load of sessions. Writes in flight count too.
+ */
 public final class WriteAdmission {
     private static final Problem LOG_FULL = new Problem(
             ProblemCode.OVERLOADED, "too many writes are waiting at the leader; nothing was done, try again");

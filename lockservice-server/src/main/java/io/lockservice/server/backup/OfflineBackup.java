@@ -22,7 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The command {@code backup}, which makes a backup of an earlier state from the data directory of a stopped replica. Blocks. */
+/**
+ * The command {@code backup}, which makes a backup of an earlier state from the data directory of a stopped replica. Blocks.
+ *
+ * <p>A restore ends all sessions and finishes large changes, which can meet the bug that has stopped the cell. So this class rehearses
+ * those steps, and writes no backup if they fail.
+ */
 public final class OfflineBackup {
     private final StoppedData data;
     private final Consumer<String> out;

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unlike in ZooKeeper, {@code envi} has only the versions, {@code zk_approximate_data_size} counts no paths, and {@code wchs} counts
  * watches of all kinds, once for each connection and path.
+ *
+ * <p>Above 1,000 file descriptors, {@code mntr} reports their number as of the previous {@code mntr}.
  */
 final class FourLetterWords {
     /** Clients choose their requests by this version. */

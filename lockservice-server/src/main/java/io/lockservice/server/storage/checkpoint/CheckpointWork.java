@@ -8,6 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The work on one checkpoint file: keeps its pace, and counts how far it is.
  *
+ * <p>The file is written in small synced parts with pauses, so that the syncs of the journal do not wait for it. The pauses shrink while
+ * the log grows, or while a backup or a peer waits.
+ *
  * <p>Threading: one thread works. Any thread may call {@link #progress} and {@link #endWithin}.
  */
 final class CheckpointWork {

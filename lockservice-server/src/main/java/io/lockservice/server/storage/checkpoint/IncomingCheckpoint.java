@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * replica can resume the transfer. A crash may have damaged the end of the file, which is detected when the complete
  * file is verified. There is at most one such file.
  *
+ * <p>The file is deleted if a write to it fails, or once a newer checkpoint makes it useless.
+ *
  * <p>Threading: one thread at a time. All methods block.
  */
 final class IncomingCheckpoint {

@@ -4,7 +4,12 @@ import io.lockservice.server.storage.files.SegmentFiles;
 import io.lockservice.server.storage.files.SegmentFiles.SegmentFile;
 import java.io.IOException;
 
-/** The newest segment, to which batches are appended. Not thread-safe. */
+/**
+ * The newest segment, to which batches are appended. Not thread-safe.
+ *
+ * <p>The next segment gets its header and its name before the old one gets its seal. Each step is synced before the next, so a crash
+ * never leaves a segment short or without a header.
+ */
 final class OpenSegment {
     private final SegmentHeader header;
     private final SegmentFile file;
