@@ -1,0 +1,80 @@
+#!/bin/sh
+# Replaces the outdated pods of the StatefulSet $NAME in $NAMESPACE, and never stops a pod that serves while another is down.
+# The image has no tool for JSON, so this searches the API server's replies as text.
+set -u
+trap 'exit 143' TERM
+account=/var/run/secrets/kubernetes.io/serviceaccount
+pods=api/v1/namespaces/$NAMESPACE/pods
+
+api() {
+    path=$1
+    shift
+    printf 'Authorization: Bearer %s' "$(cat $account/token)" | curl -sS --max-time 20 --noproxy '*' --cacert $account/ca.crt \
+        -H @- -H 'Content-Type: application/json' "$@" "https://kubernetes.default.svc/$path?pretty=false"
+}
+# Prints the first string or number with this key in $reply.
+field() { printf %s "$reply" | grep -oE "\"$1\":(\"[^\"]*\"|[0-9]+)" | head -n 1 | cut -d : -f 2- | tr -d '"'; }
+said=
+say() {
+    [ "$*" = "$said" ] || echo "$*"
+    said=$*
+}
+
+# Sets $down to the pods that are not ready, $outdated to the outdated ones, and $broken to those that are both. The last two have
+# NAME/UID, so that a request cannot hit a pod's successor.
+look() {
+    reply=$(api "apis/apps/v1/namespaces/$NAMESPACE/statefulsets/$NAME")
+    revision=$(field updateRevision) replicas=$(field replicas) available=$(field availableReplicas)
+    if [ -z "$revision" ] || [ "$(field generation)" != "$(field observedGeneration)" ]; then
+        say "waiting for the StatefulSet $(field message)"
+        return 1
+    fi
+    down='' outdated='' broken=''
+    for id in $(seq "$replicas"); do
+        pod=$NAME-$id
+        reply=$(api "$pods/$pod")
+        hash=$(field controller-revision-hash)
+        if [ -z "$hash" ] || [ -n "$(field deletionTimestamp)" ]; then
+            down="$down $pod"
+            continue
+        fi
+        [ "$hash" = "$revision" ] || outdated="$outdated $pod/$(field uid)"
+        if ! printf %s "$reply" | grep -q '"type":"Ready",[^}]*"status":"True"'; then
+            down="$down $pod"
+            [ "$hash" = "$revision" ] || broken="$broken $pod/$(field uid)"
+        fi
+    done
+}
+only() { printf '{"preconditions":{"uid":"%s"}}' "${1#*/}"; }
+# An eviction honours the disruption budget, so the drain of a node cannot stop a second pod at the same moment.
+evict() {
+    reply=$(api "$pods/${1%/*}/eviction" \
+        -d "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"${1%/*}\"},\"deleteOptions\":$(only "$1")}")
+    if [ "$(field status)" = Success ]; then say "replacing ${1%/*}"; else say "cannot evict ${1%/*} yet: $(field message)"; fi
+}
+
+# The update may be the repair of a cell without a majority, whose budget allows no eviction. This happens only once: a pod that fails
+# later may be waiting for one that the update has broken.
+until look; do sleep 1; done
+for each in $broken; do
+    say "replacing ${each%/*}, which is not ready"
+    api "$pods/${each%/*}" -X DELETE -d "$(only "$each")" --fail -o /dev/null
+done
+
+while true; do
+    if ! look; then
+        :
+    elif [ -n "$broken" ] && [ "$down" = "${broken%/*}" ]; then
+        evict "${broken# }"
+    elif [ -n "$down" ]; then
+        say "waiting for$down"
+    elif [ "$available" != "$replicas" ]; then
+        say 'waiting until all pods have been ready for minReadySeconds'
+    elif [ -n "$outdated" ]; then
+        evict "${outdated##* }"
+    else
+        say 'all pods are up to date and ready'
+        exit 0
+    fi
+    sleep 1
+done

@@ -1,0 +1,85 @@
+{{- define "lockservice.name" -}}
+{{ .Values.name | default .Release.Name }}
+{{- end }}
+
+{{- define "lockservice.labels" -}}
+app.kubernetes.io/name: lockservice
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
+{{- end }}
+
+{{- define "lockservice.tlsSecret" -}}
+{{ .Values.tls.secret | default (printf "%s-certs" (include "lockservice.name" .)) }}
+{{- end }}
+
+{{- /* The ports of a replica, by their keys in cell.yaml. */}}
+{{- define "lockservice.ports" -}}
+http: 7301
+bus: 7401
+{{- if .Values.dns.enabled }}
+dns: 7351
+{{- end }}
+{{- if .Values.zookeeper.enabled }}
+zookeeper: 2281
+{{- end }}
+{{- if .Values.zookeeper.plainPrincipal }}
+zookeeperPlain: 2181
+{{- end }}
+{{- end }}
+
+{{- define "lockservice.cell.yaml" -}}
+{{- $name := include "lockservice.name" . }}
+{{- $replicas := list }}
+{{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
+  {{- $address := dict "id" $id "host" (printf "%s-%d.%s-replicas" $name $id $name) "listen" "0.0.0.0" }}
+  {{- $replicas = append $replicas (merge $address (include "lockservice.ports" $ | fromYaml)) }}
+{{- end }}
+{{- $authority := empty .Values.tls.certManager.issuer | ternary "authority.pem" "authority-{id}.pem" }}
+{{- $tls := dict "http" true "authority" $authority "certificate" "replica-{id}.pem" "key" "replica-{id}.key" }}
+{{- $cell := dict "cell" .Values.cell "replicas" $replicas "tls" $tls }}
+{{- if .Values.tokens.secret }}
+  {{- $_ := set $cell "security" (dict "tokens" "tokens.txt") }}
+{{- end }}
+{{- with .Values.zookeeper.plainPrincipal }}
+  {{- $_ := set $cell "zookeeper" (dict "plainPrincipal" .) }}
+{{- end }}
+{{- with .Values.checks.allowedNetworks }}
+  {{- $_ := set $cell "checks" (dict "allowedNetworks" .) }}
+{{- end }}
+{{- if .Values.backup.claim }}
+  {{- $_ := set $cell "backup" (dict "directory" "/backups" "everyMs" .Values.backup.everyMs "keep" .Values.backup.keep) }}
+{{- end }}
+{{- mergeOverwrite (deepCopy (.Values.config | default dict)) $cell | toYaml }}
+{{- end }}
+
+{{- /* What the pods of the replicas and of the update job have in common. */}}
+{{- define "lockservice.pod" -}}
+{{ pick .Values "nodeSelector" "tolerations" "priorityClassName" | merge (dict "securityContext" .Values.podSecurityContext) | toYaml }}
+enableServiceLinks: false
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "lockservice.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+  readOnlyRootFilesystem: true
+{{- end }}
+
+{{- /* The part of a Service's spec that the values `service` and `dns.service` set. */}}
+{{- define "lockservice.exposure" -}}
+type: {{ .type }}
+{{- with .clusterIP }}
+clusterIP: {{ quote . }}
+{{- end }}
+{{- if eq .type "LoadBalancer" }}
+loadBalancerSourceRanges: {{ toJson .loadBalancerSourceRanges }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,138 @@
+{{- $name := include "lockservice.name" . }}
+{{- $heap := int .Values.heapMiB }}
+{{- $memory := dict "memory" (printf "%dMi" (add $heap (max $heap 512))) -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "lockservice.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-replicas
+  replicas: {{ int .Values.replicas }}
+  # The number of a pod is the id of its replica, and ids start at 1.
+  ordinals: {start: 1}
+  # No replica becomes ready alone, so OrderedReady could not start a cell.
+  podManagementPolicy: Parallel
+  # With Parallel, Kubernetes' rolling update stops a second pod while one is down. The job in update.yaml replaces the pods instead.
+  updateStrategy: {type: OnDelete}
+  # A replica with a new disk is ready shortly before it votes, and clients need a moment to find a new pod.
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app: {{ $name }}}
+  template:
+    metadata:
+      labels: {app: {{ $name }}}
+      annotations:
+        {{- range $key, $value := .Values.podAnnotations }}
+        {{ quote $key }}: {{ quote $value }}
+        {{- end }}
+        # Each pod keeps the configuration with which it was created. From a ConfigMap, a bad change would reach every container that
+        # restarts.
+        lockservice/cell.yaml: |
+          {{- include "lockservice.cell.yaml" . | nindent 10 }}
+    spec:
+      {{- include "lockservice.pod" . | nindent 6 }}
+      automountServiceAccountToken: false
+      {{- with .Values.spreadBy }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: {{ quote . }}
+              labelSelector:
+                matchLabels: {app: {{ $name }}}
+      {{- end }}
+      # A replica that gets TERM hands over its leadership and ends within five seconds.
+      terminationGracePeriodSeconds: 15
+      containers:
+        - name: replica
+          {{- include "lockservice.container" . | nindent 10 }}
+          workingDir: /var/lib/lockservice
+          command: [sh, -c]
+          {{- if .Values.maintenance }}
+          args:
+            - echo 'This pod starts no replica, because the value maintenance is true.'; trap 'exit 143' TERM; sleep infinity & wait
+          {{- else }}
+          args:
+            - exec lockservice-server --config /etc/lockservice/cell.yaml --replica "${POD##*-}" --data /var/lib/lockservice/data
+          startupProbe:
+            httpGet: {path: /health/live, port: http, scheme: HTTPS}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /health/live, port: http, scheme: HTTPS}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          {{- end }}
+          readinessProbe:
+            httpGet: {path: /health/ready, port: http, scheme: HTTPS}
+            periodSeconds: 2
+            timeoutSeconds: 2
+          env:
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: JDK_JAVA_OPTIONS, value: -Xmx{{ $heap }}m}
+          resources: {{ merge (deepCopy (.Values.resources | default dict)) (dict "requests" $memory "limits" $memory) | toJson }}
+          ports:
+            {{- range $key, $port := include "lockservice.ports" . | fromYaml }}
+            - {name: {{ kebabcase $key }}, containerPort: {{ $port }}{{ if eq $key "dns" }}, protocol: UDP{{ end }}}
+            {{- end }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/lockservice}
+            - {name: configuration, mountPath: /etc/lockservice}
+            {{- if .Values.backup.claim }}
+            - {name: backups, mountPath: /backups}
+            {{- end }}
+      volumes:
+        - name: configuration
+          projected:
+            defaultMode: 0440
+            sources:
+              - downwardAPI:
+                  items:
+                    - {path: cell.yaml, fieldRef: {fieldPath: "metadata.annotations['lockservice/cell.yaml']"}}
+              {{- if .Values.tls.certManager.issuer }}
+              {{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
+              - secret:
+                  name: {{ $name }}-replica-{{ $id }}
+                  items:
+                    - {key: ca.crt, path: authority-{{ $id }}.pem}
+                    - {key: tls.crt, path: replica-{{ $id }}.pem}
+                    - {key: tls.key, path: replica-{{ $id }}.key}
+              {{- end }}
+              {{- else }}
+              - secret: {name: {{ include "lockservice.tlsSecret" . | quote }}}
+              {{- end }}
+              {{- with .Values.tokens.secret }}
+              - secret: {name: {{ quote . }}, items: [{key: tokens.txt, path: tokens.txt}]}
+              {{- end }}
+              {{- range .Values.extraSecrets }}
+              - secret: {name: {{ quote . }}}
+              {{- end }}
+        {{- with .Values.backup.claim }}
+        - name: backups
+          persistentVolumeClaim: {claimName: {{ quote . }}}
+        {{- end }}
+  # Kubernetes refuses any change here, so this has no labels.
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "lockservice.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: {{ $name }}}

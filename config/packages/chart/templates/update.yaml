@@ -1,0 +1,71 @@
+{{- $name := include "lockservice.name" . }}
+{{- $pods := list }}
+{{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
+  {{- $pods = append $pods (printf "%s-%d" $name $id) }}
+{{- end -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}-update
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "lockservice.labels" . | nindent 4 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}-update
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "lockservice.labels" . | nindent 4 }}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get]}
+  - {apiGroups: [""], resources: [pods], resourceNames: {{ toJson $pods }}, verbs: [get, delete]}
+  - {apiGroups: [""], resources: [pods/eviction], resourceNames: {{ toJson $pods }}, verbs: [create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}-update
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "lockservice.labels" . | nindent 4 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-update}
+subjects:
+  - {kind: ServiceAccount, name: {{ $name }}-update, namespace: {{ quote .Release.Namespace }}}
+{{- if not .Values.maintenance }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-update
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "lockservice.labels" . | nindent 4 }}
+  annotations:
+    # An installation can adopt running pods too.
+    helm.sh/hook: post-install,post-upgrade,post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  # A second attempt would replace all pods that are not ready by then.
+  backoffLimit: 0
+  activeDeadlineSeconds: 3600
+  template:
+    metadata:
+      # The sidecar of a service mesh would keep the job from ending.
+      labels: {sidecar.istio.io/inject: "false"}
+      annotations: {linkerd.io/inject: disabled}
+    spec:
+      {{- include "lockservice.pod" . | nindent 6 }}
+      serviceAccountName: {{ $name }}-update
+      restartPolicy: Never
+      containers:
+        - name: update
+          {{- include "lockservice.container" . | nindent 10 }}
+          command: [sh, -c]
+          args:
+            - |
+              {{- .Files.Get "files/update.sh" | nindent 14 }}
+          env:
+            - {name: NAME, value: {{ $name }}}
+            - {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
+          resources:
+            requests: {cpu: 50m, memory: 64Mi}
+            limits: {cpu: 500m, memory: 64Mi}
+{{- end }}

@@ -1,0 +1,126 @@
+# The values of the chart. docs/running/kubernetes.md shows how to install, update and restore a cell.
+
+# The name of the StatefulSet and of the clients' Service, written NAME below. Default: the name of the release.
+name: ""
+
+image:
+  repository: lockservice
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of secrets for the registry.
+  pullSecrets: []
+
+# The name of the cell, which can never be changed.
+cell: local
+
+# The pod NAME-1 is replica 1. To change the number in a running cell, follow "Change the members" in the manual.
+replicas: 3
+
+# The Java heap of a replica: see docs/running/deploy.md. Its container gets twice as much memory, and at least 512 MiB more.
+heapMiB: 512
+
+# The container's other resources. A limit on CPU time pauses a busy leader, which may then lose its lease.
+resources:
+  requests: {cpu: 500m}
+
+# The volume of each replica. It stays after `helm uninstall`. Kubernetes refuses a change of these values. To grow the volumes, edit
+# their claims, run `kubectl delete statefulset NAME --cascade=orphan`, and upgrade with the new size.
+storage:
+  size: 10Gi
+  # Default: the cluster's default class.
+  className: ""
+
+# All replicas and clients use TLS. Each pod can read the keys of all replicas. Replicas read changed secrets without a restart.
+tls:
+  # A secret with files of `lockctl certs`: authority.pem, replica-ID.pem and replica-ID.key, and optionally withdrawn.txt.
+  # Default: NAME-certs.
+  secret: ""
+  # With an issuer, cert-manager creates the certificates instead.
+  certManager:
+    # Such as {kind: Issuer, name: lockservice}. It must provide ca.crt, as the issuers CA and Vault do. Use it for this cell alone:
+    # whoever gets a certificate for the common name `operator` administers the cell.
+    issuer: {}
+    # Host names and addresses for the certificates besides those inside the cluster, such as those of a load balancer.
+    dnsNames: []
+    ipAddresses: []
+
+tokens:
+  # A secret with the file tokens.txt of `lockctl token`. Default: none, and clients need certificates.
+  secret: ""
+
+# The Service NAME, with HTTPS at port 7301, and ZooKeeper's ports.
+service:
+  # ClusterIP, NodePort or LoadBalancer.
+  type: ClusterIP
+  # A fixed address. Default: Kubernetes chooses one.
+  clusterIP: ""
+  # The networks that may use a load balancer, such as [10.0.0.0/8]. The type LoadBalancer requires them.
+  loadBalancerSourceRanges: []
+  annotations: {}
+
+dns:
+  # true: the Service NAME-dns answers at port 53, by UDP and TCP. Queries need no credentials.
+  enabled: false
+  # The same keys as in `service`.
+  service:
+    type: ClusterIP
+    clusterIP: ""
+    loadBalancerSourceRanges: []
+    annotations: {}
+
+zookeeper:
+  # true: ZooKeeper's clients connect to port 2281, with TLS and a certificate.
+  enabled: false
+  # Also opens port 2181, without TLS. Everybody who reaches that port is this principal.
+  plainPrincipal: ""
+
+checks:
+  # The networks to which the cell may send health checks, such as [10.1.0.0/16]. Without one, the cell refuses instances with a check.
+  allowedNetworks: []
+
+backup:
+  # An existing PersistentVolumeClaim for scheduled backups. All pods mount it at /backups, so it needs the mode ReadWriteMany, and no pod
+  # starts while it is unavailable. User 730 must be able to write there. Default: none, and there are no scheduled backups.
+  claim: ""
+  # The time between two backups, and how many to keep.
+  everyMs: 21600000
+  keep: 14
+
+# These need the Prometheus Operator.
+prometheus:
+  # true: a PodMonitor lets Prometheus scrape each replica. A pod that does not exist is not scraped, so also alert on the StatefulSet.
+  enabled: false
+  # A secret whose key `token` has Prometheus's token. Its hash must be in `tokens.secret`.
+  tokenSecret: ""
+  # true: a PrometheusRule has the alerts. They cover all cells that a Prometheus scrapes, so one release with them is enough.
+  alerts: true
+  # The labels by which your Prometheus selects both, such as {release: monitoring}.
+  labels: {}
+
+# Further keys of config/cell.yaml, such as {log: {format: json}}. The chart sets `cell`, `replicas` and `tls`, and its values take
+# precedence over other keys here.
+config: {}
+# Secrets with further files, such as jwks.json. They appear beside cell.yaml, so `config` can name them without a directory.
+extraSecrets: []
+
+# true: a pod that is created from now on starts no replica, so that you can work on its data with `kubectl exec`. Running pods stay.
+maintenance: false
+
+# No two replicas run on nodes with the same value of this label. topology.kubernetes.io/zone gives each its own zone, and "" lets
+# them share a node.
+spreadBy: kubernetes.io/hostname
+# Of the replicas' pods. To restart the replicas, change an annotation.
+podAnnotations: {}
+# The following apply to the pod of the update job too.
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+# If the cluster assigns ids, as OpenShift does, set the first three to null.
+podSecurityContext:
+  runAsUser: 730
+  runAsGroup: 730
+  fsGroup: 730
+  fsGroupChangePolicy: OnRootMismatch
+  runAsNonRoot: true
+  seccompProfile: {type: RuntimeDefault}
