@@ -6,8 +6,10 @@ LABEL org.opencontainers.image.title=lockservice org.opencontainers.image.licens
 RUN groupadd --system --gid 730 lockservice \
     && useradd --system --uid 730 --gid 730 --home-dir /var/lib/lockservice --no-create-home lockservice
 COPY lockservice_*_all.deb /tmp/lockservice.deb
+# Java does not install without the directory for manuals, which a slim base may lack.
 # The package ignores a failure of faster-start, but a read-only container needs its library for epoll.
-RUN apt-get update \
+RUN mkdir -p /usr/share/man/man1 \
+    && apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /tmp/lockservice.deb curl iproute2 \
     && test -d /usr/share/lockservice/lib/native \
     && apt-get clean \
