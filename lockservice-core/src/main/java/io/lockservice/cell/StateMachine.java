@@ -268,7 +268,7 @@ public final class StateMachine {
         return rights.teams().areOn();
     }
 
-    /** See {@link TeamRights#isNamed}. */
+    /** See {@code TeamRights.isNamed}. */
     public boolean isNamed(Name name, Right right, String principal) {
         return rights.teams().isNamed(name, right, principal);
     }

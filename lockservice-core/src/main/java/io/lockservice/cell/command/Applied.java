@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What one command did.
  *
  * @param reply for the client; null if no client sent the command, if its epoch has passed, if the call has to
- *     {@linkplain StateMachine#holdsBack wait}, or if this was not its last chunk
+ *     wait ({@code StateMachine.holdsBack}), or if this was not its last chunk
  * @param epochStarted the new epoch if the command was {@link Command.StartEpoch}, else 0
  * @param grants locks granted to the caller or to waiters, in order
  * @param opened the session that the command opened, or null

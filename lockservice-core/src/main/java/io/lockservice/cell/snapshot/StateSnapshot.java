@@ -13,7 +13,7 @@ public interface StateSnapshot {
      */
     void forEach(BiConsumer<byte[], byte[]> sink);
 
-    /** {@link StateMachine#digest()} at that moment. */
+    /** {@code StateMachine.digest()} at that moment. */
     long digest();
 
     /** The revision at that moment. */

@@ -47,8 +47,8 @@ public interface DutyHost {
     Reply read(ClientCall call);
 
     /**
-     * Executes a request that concerns the cell itself, not the replicated state. Answers it now or later, by {@link
-     * LeaderTerm#administered}.
+     * Executes a request that concerns the cell itself, not the replicated state. Answers it now or later, by {@code
+     * LeaderTerm.administered}.
      */
     void administer(RequestId requestId, Request.Administer request);
 
