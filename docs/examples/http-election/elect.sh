@@ -13,7 +13,7 @@ name=${1:?usage: elect.sh NAME}
 replicas=${LOCKSERVICE_CELL:-http://127.0.0.1:7301,http://127.0.0.1:7302,http://127.0.0.1:7303},
 lock=/v1/locks/ls/local/examples/http-leader
 step_ms=1000
-session= token=
+session='' token=''
 
 # One step of the leader's work. It must take less than step_ms.
 work() { echo "$name leads with token $token"; }
@@ -57,7 +57,7 @@ campaign() {
 stop() {
     [ -z "$token" ] || echo "$name has stopped"
     [ -z "$session" ] || call DELETE "/v1/sessions/$session"
-    session= token=
+    session='' token=''
 }
 
 trap 'stop; exit' INT TERM
