@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.lockservice</groupId>
@@ -16,6 +17,17 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${release.url}</url>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${release.url}.git</connection>
+    <url>${release.url}</url>
+  </scm>
+  <developers>
+    <developer>
+      <name>${release.maintainer}</name>
+      <email>${release.email}</email>
+    </developer>
+  </developers>
 
   <modules>
     <module>lockservice-core</module>
@@ -49,6 +61,10 @@
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
     <!-- A fixed time makes two builds of one commit give the same jars. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
+    <!-- Maven Central demands these facts, and config/packages/release sets them. The defaults are in a domain that cannot exist. -->
+    <release.url>https://lockservice.invalid</release.url>
+    <release.maintainer>lockservice</release.maintainer>
+    <release.email>nobody@lockservice.invalid</release.email>
 
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>

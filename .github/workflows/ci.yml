@@ -1,0 +1,77 @@
+# Tests each change, and publishes each tag. docs/changing/release.md explains the variables and secrets.
+name: CI
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+env:
+  LANG: C.UTF-8
+  # The checkout belongs to the runner's user, but the container runs as root.
+  GIT_CONFIG_COUNT: 1
+  GIT_CONFIG_KEY_0: safe.directory
+  GIT_CONFIG_VALUE_0: '*'
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # Debian 12 with Git. The tests make namespaces and mount file systems.
+    container: &debian
+      image: buildpack-deps:bookworm-scm
+      options: --init --privileged
+      volumes: [/var/lib/containers] # buildah cannot keep layers in a layer
+    steps:
+      - &checkout
+        uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - &micromamba
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+      - run: .ci/run
+
+  # Reports a wrong tag or a missing variable without waiting for the tests.
+  settings:
+    if: github.ref_type == 'tag'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    environment: release
+    steps:
+      - *checkout
+      - run: config/packages/release --check "$GITHUB_REF_NAME"
+        env: &settings
+          PROJECT_URL: ${{ github.server_url }}/${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
+          DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
+          BASE_IMAGE: ${{ vars.BASE_IMAGE }}
+          REGISTRY: ${{ vars.REGISTRY }}
+          REGISTRY_USER: ${{ vars.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+          MAVEN_CENTRAL_URL: ${{ vars.MAVEN_CENTRAL_URL }}
+          MAVEN_CENTRAL_TOKEN: ${{ secrets.MAVEN_CENTRAL_TOKEN }}
+          PYPI_TOKEN: ${{ secrets.PYPI_TOKEN }}
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+          SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
+
+  release:
+    needs: [test, settings]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container: *debian
+    environment: release
+    permissions:
+      contents: write # for the page of the release, and for the tag of the Go module
+    steps:
+      - *checkout
+      - *micromamba
+      - run: config/packages/release "$GITHUB_REF_NAME"
+        env: *settings
