@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of an {@link InstanceMark#HEADERS}: the headers that a check sends, which may be secrets.
+ * The content of an {@code InstanceMark.HEADERS}: the headers that a check sends, which may be secrets.
  *
  * @param target where they may go. So nobody gets them by registering the same id with another address
  * @param values by their names

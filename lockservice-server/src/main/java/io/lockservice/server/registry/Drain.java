@@ -6,7 +6,7 @@ import io.lockservice.cell.acl.TeamRights;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of an {@link InstanceMark#DRAIN}, with its time and author.
+ * The content of an {@code InstanceMark.DRAIN}, with its time and author.
  *
  * @param isOfOperator whether only operators may undo it
  * @param address where the instance was, so that a machine's drains can be found while its instances are gone. Empty if unknown

@@ -29,7 +29,7 @@ public record InstanceFiles(
      * @param session its owner, or null
      * @param node {@link Stat#instance}
      * @param generation {@link Stat#contentGeneration}
-     * @param creator the principal that has registered it, as a {@link SessionOwner}; empty if that was anonymous
+     * @param creator the principal that has registered it, as a {@code SessionOwner}; empty if that was anonymous
      * @param createdMs {@link Stat#createdAt}
      * @param sinceMs since when the program has reported its status, in milliseconds since 1970; 0 if unknown
      */
