@@ -19,7 +19,7 @@
   </licenses>
   <url>${release.url}</url>
   <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-    <connection>scm:git:${release.url}.git</connection>
+    <connection>scm:git:${release.url}</connection>
     <url>${release.url}</url>
   </scm>
   <developers>
