@@ -654,6 +654,8 @@
             <includeProvidedScope>false</includeProvidedScope>
             <includeBomSerialNumber>false</includeBomSerialNumber>
             <skipAttach>true</skipAttach>
+            <!-- The packages also have a jar that no Maven repository gets. -->
+            <skipNotDeployed>false</skipNotDeployed>
           </configuration>
           <executions>
             <execution>
