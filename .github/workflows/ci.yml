@@ -21,10 +21,10 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    # Debian 12 with Git. The tests make namespaces and mount file systems.
+    # Debian 12 with Git. The tests make namespaces, mounts and control groups.
     container: &debian
       image: buildpack-deps:bookworm-scm
-      options: --init --privileged
+      options: --init --privileged --cgroupns=host
       volumes: [/var/lib/containers] # buildah cannot keep layers in a layer
     steps:
       - &checkout
