@@ -164,13 +164,18 @@ class LoginsTest {
                     Listening admin = client(server.plain(), password(new ZKClientConfig(), "admin", "secret"));
                     Listening boss = client(server.tls(), servers.tls("boss"));
                     Listening digest = client(server.plain(), new ZKClientConfig())) {
+                List<Listening> all = List.of(nobody, kafka, kafkaWithTls, ann, admin, boss, digest);
+                // whoAmI returns null if the connection fails, so each client first needs one that works.
+                for (Listening each : all) {
+                    each.awaitAnswer();
+                }
                 digest.client().addAuthInfo("digest", "super:test".getBytes(UTF_8));
                 ann.client().addAuthInfo("x509", new byte[0]);
                 List<String> paths = new ArrayList<>(List.of("/zookeeper/config"));
                 for (List<ACL> acl : acls) {
                     paths.add(nobody.client().create("/rights-" + paths.size(), null, acl, CreateMode.PERSISTENT));
                 }
-                for (Listening who : List.of(nobody, kafka, kafkaWithTls, ann, admin, boss, digest)) {
+                for (Listening who : all) {
                     String name = whoAmI(who).toString();
                     for (String path : paths) {
                         lines.add(name + " " + path + " " + rights(who.client(), path));
