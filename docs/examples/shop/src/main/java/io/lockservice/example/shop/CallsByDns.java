@@ -4,10 +4,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.dns.DnsClient;
 import io.vertx.core.dns.DnsClientOptions;
+import io.vertx.core.dns.DnsException;
+import io.vertx.core.dns.DnsResponseCode;
 import io.vertx.core.dns.SrvRecord;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.HostAndPort;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -64,12 +67,23 @@ final class CallsByDns implements Calls {
     private Future<List<HostAndPort>> addresses(DnsClient dns, List<SrvRecord> records) {
         List<Future<HostAndPort>> all =
                 records.stream().map(record -> address(dns, record)).toList();
-        // An instance that was just removed no longer has an address, but the others do.
-        return Future.join(all)
-                .transform(joined -> Future.succeededFuture(all.stream()
-                        .filter(Future::succeeded)
-                        .map(Future::result)
-                        .toList()));
+        // An instance that was just removed no longer has an address, but the others do. After any other failure, such
+        // as a timeout, the next server is asked.
+        return Future.join(all).transform(joined -> {
+            List<HostAndPort> found = new ArrayList<>();
+            for (Future<HostAndPort> each : all) {
+                if (each.succeeded()) {
+                    found.add(each.result());
+                } else if (!isUnknownName(each.cause())) {
+                    return Future.failedFuture(each.cause());
+                }
+            }
+            return Future.succeededFuture(found);
+        });
+    }
+
+    private static boolean isUnknownName(Throwable failure) {
+        return failure instanceof DnsException refused && refused.code() == DnsResponseCode.NXDOMAIN;
     }
 
     private Future<HostAndPort> address(DnsClient dns, SrvRecord record) {
