@@ -188,9 +188,9 @@ class CopyTest {
                 LockServiceCell.builder().replicas(1).zooKeeper(true).start()) {
             String root = empty.zooKeeperServers()[0];
             copy("--final", current + "/chroot", root).is(0, "cannot be created again");
-            copy("--final", root, inCell + "/root").is(0);
-            assertEquals(describe(zk, "/chroot/a"), describe(cellClient, "/root/a"));
-            assertEquals(List.of("a"), cellClient.getChildren("/root", false));
+            copy("--final", root, inCell + "/whole").is(0);
+            assertEquals(describe(zk, "/chroot/a"), describe(cellClient, "/whole/a"));
+            assertEquals(List.of("a"), cellClient.getChildren("/whole", false));
             put(zk, "/chroot/zookeeper");
             copy(current + "/chroot", root).is(3, "would replace the target's own /zookeeper");
         }
