@@ -15,6 +15,7 @@ import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.ConfigFile;
 import io.lockservice.server.config.Invocation;
 import io.lockservice.server.storage.checkpoint.BackupFile;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -204,7 +205,8 @@ final class UpgradeTest {
         restartOneByOne(workload);
         assertEverythingIsThere();
         awaitLevel(Version.CURRENT);
-        assertNoHistoryYet(written);
+        writeSetting("before the finish");
+        assertEarlierVersion(release, written);
         // This version has its own rules for locks. Version 1 must still be able to read them.
         assertEquals(200, lock("/ls/local/jobs/nightly", session()).status());
         assertEquals(
@@ -220,7 +222,7 @@ final class UpgradeTest {
                 200,
                 client.ask("GET", "/v1/locks/ls/local/jobs/nightly", null, NO_BODY)
                         .status());
-        assertHistoryBeginsWithTheFinish();
+        assertRollbackAfterTheFinish();
     }
 
     private long writeSetting(String text) throws Exception {
@@ -230,10 +232,14 @@ final class UpgradeTest {
                 .asLong();
     }
 
-    private void assertNoHistoryYet(long written) throws Exception {
-        writeSetting("before the finish");
-        JsonNode gone = client.ask("GET", SETTING + "?revision=" + written, null, NO_BODY)
-                .json();
+    /** The history of a release survives the upgrade. If the release had none, the cell has none until the finish. */
+    private void assertEarlierVersion(Release release, long written) throws Exception {
+        RetryingClient.Answer earlier = client.ask("GET", SETTING + "?revision=" + written, null, NO_BODY);
+        if (Feature.HISTORY.isKnownTo(release.version())) {
+            assertEquals("of the release", new String(earlier.body(), StandardCharsets.UTF_8));
+            return;
+        }
+        JsonNode gone = earlier.json();
         assertEquals("version-gone", gone.get("code").asText(), gone::toString);
         assertTrue(gone.get("detail").asText().endsWith("run lockctl upgrade finish"), gone::toString);
         byte[] rule = "{\"versions\":5}".getBytes(StandardCharsets.UTF_8);
@@ -241,7 +247,7 @@ final class UpgradeTest {
                 409, client.ask("PUT", "/v1/history-rules/ls/local", null, rule).status());
     }
 
-    private void assertHistoryBeginsWithTheFinish() throws Exception {
+    private void assertRollbackAfterTheFinish() throws Exception {
         cell.close();
         cell.useCurrent();
         cell.startAll();
