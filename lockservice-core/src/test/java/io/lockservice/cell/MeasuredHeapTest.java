@@ -3,7 +3,6 @@ package io.lockservice.cell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
@@ -39,8 +38,11 @@ import io.lockservice.cell.table.OpenHandles;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -49,18 +51,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.LongStream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Fills a state with each kind of thing that clients can make it keep, and compares its count with the heap of this process. */
+/** Fills a state with each kind of thing that clients can make it keep, and compares its count with the heap that it uses. */
 final class MeasuredHeapTest {
     /** Each character takes two bytes of heap. */
     private static final String WIDE = "\u0416";
 
     private static final long FILLED_BYTES = 2 << 20;
+
+    /** The output of {@link #main}. */
+    private static String measurements = "";
 
     /** What a careless client does again and again, and the table that grows by it. */
     enum Kind {
@@ -256,18 +264,7 @@ final class MeasuredHeapTest {
                 request, ClientCall.ANONYMOUS, session, new ClientCall.Idempotency("k".repeat(32) + n, 1), null);
     }
 
-    /** The serial collector leaves some dead objects in place, except in every n-th collection. The build sets n to 1. */
     private static long usedHeap() {
-        String n = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                .getVMOption("MarkSweepAlwaysCompactCount")
-                .getValue();
-        return LongStream.generate(MeasuredHeapTest::collected)
-                .limit(Long.parseLong(n))
-                .min()
-                .orElseThrow();
-    }
-
-    private static long collected() {
         System.gc();
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -275,11 +272,43 @@ final class MeasuredHeapTest {
                 .sum();
     }
 
-    /** The count may be well above the state alone, because it includes what the leader keeps for sessions and locks. */
-    @ParameterizedTest
-    @EnumSource
-    void theCountIsNotBelowTheMeasuredHeapNorFarAbove(Kind kind) {
-        long before = usedHeap();
+    /**
+     * Measures all kinds in a JVM of their own. Collectors usually leave some dead objects in place, and other tests would free memory
+     * during a measurement.
+     */
+    @BeforeAll
+    static void measureInAnotherProcess(@TempDir Path directory) throws IOException, InterruptedException {
+        Path output = directory.resolve("output");
+        ProcessBuilder java = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:MarkSweepDeadRatio=0",
+                "-cp",
+                System.getProperty("java.class.path"),
+                MeasuredHeapTest.class.getName());
+        // These variables may name another collector.
+        java.environment().keySet().removeAll(Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        Process process =
+                java.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        try {
+            int status = process.waitFor();
+            measurements = Files.readString(output);
+            assertEquals(0, status, measurements);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Prints a line for each kind, with the counted and the measured bytes. */
+    public static void main(String[] arguments) {
+        for (Kind kind : Kind.values()) {
+            System.out.println(measure(kind));
+        }
+    }
+
+    private static String measure(Kind kind) {
         Filled cell = new Filled();
         for (int n = 0; cell.machine.heapBytes() < FILLED_BYTES; n++) {
             kind.step.accept(cell, n);
@@ -289,22 +318,26 @@ final class MeasuredHeapTest {
                 .filter(kind.table::isInstance)
                 .mapToLong(Table::heapBytes)
                 .sum();
-        assertTrue(ofTable > counted / 8, "the table has " + ofTable + " bytes");
+        assertTrue(ofTable > counted / 8, "the table of " + kind + " has " + ofTable + " bytes");
 
         long running = usedHeap();
         cell.restart();
-        assertEquals(counted, cell.machine.heapBytes());
+        assertEquals(counted, cell.machine.heapBytes(), kind.name());
         long restarted = usedHeap();
         cell.machine = new StateMachine(TestCell.CELL, 1);
         long after = usedHeap();
         long measured = Math.max(running, restarted) - after;
+        return kind + " " + counted + " " + measured;
+    }
 
-        if (before - after > FILLED_BYTES / 16) {
-            // An earlier test has let go of something meanwhile, which would count as state. That can only happen so
-            // often.
-            theCountIsNotBelowTheMeasuredHeapNorFarAbove(kind);
-            return;
-        }
+    /** The count may be well above the state alone, because it includes what the leader keeps for sessions and locks. */
+    @ParameterizedTest
+    @EnumSource
+    void theCountIsNotBelowTheMeasuredHeapNorFarAbove(Kind kind) {
+        Matcher line = Pattern.compile("(?m)^" + kind + " (\\d+) (\\d+)$").matcher(measurements);
+        assertTrue(line.find(), measurements);
+        long counted = Long.parseLong(line.group(1));
+        long measured = Long.parseLong(line.group(2));
         assertTrue(
                 counted > measured * 0.85 && counted < measured * 3, "counted " + counted + ", measured " + measured);
     }
