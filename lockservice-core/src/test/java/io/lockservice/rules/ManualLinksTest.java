@@ -2,6 +2,7 @@ package io.lockservice.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class ManualLinksTest {
         assertEquals(
                 List.of(),
                 files("docs/(using|running|changing)/.*\\.md").stream()
-                        .filter(page -> !index.contains("(" + docs.relativize(page) + ")"))
+                        .filter(page -> !index.contains("(" + relative(docs, page) + ")"))
                         .toList());
     }
 
@@ -79,6 +80,11 @@ final class ManualLinksTest {
                 .toList();
     }
 
+    /** Returns the path from {@code folder} to {@code file} with slashes, also on Windows. */
+    private static String relative(Path folder, Path file) {
+        return folder.relativize(file).toString().replace(File.separatorChar, '/');
+    }
+
     private static String prose(Path page) throws IOException {
         return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
     }
@@ -93,7 +99,7 @@ final class ManualLinksTest {
     private static void collect(Path folder, Pattern wanted, List<Path> found) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.toList()) {
-                String path = ROOT.relativize(entry).toString();
+                String path = relative(ROOT, entry);
                 if (Files.isDirectory(entry)) {
                     // Builds and running cells change these folders at any time.
                     if (!entry.endsWith("target")

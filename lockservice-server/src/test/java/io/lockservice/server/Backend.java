@@ -47,7 +47,7 @@ final class Backend implements AutoCloseable {
     /** Its registration, with a frequent check that has these further fields. The first check of a process is slow, so it gets time. */
     String registration(String fields) {
         String check = fields.contains("timeoutMs") ? fields : fields + ",\"timeoutMs\":20000";
-        return "{\"address\":\"%s\",\"port\":%d,\"tags\":[\"public\"],\"check\":{\"intervalMs\":500,%s}}"
+        return "{\"address\":\"%s\",\"port\":%s,\"tags\":[\"public\"],\"check\":{\"intervalMs\":500,%s}}"
                 .formatted(server.getAddress().getAddress().getHostAddress(), port(), check);
     }
 

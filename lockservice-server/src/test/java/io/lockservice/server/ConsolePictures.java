@@ -79,7 +79,7 @@ class ConsolePictures {
         for (var service : Map.of("accounts", 4, "catalog", 8, "checkout", 4, "gateway", 3, "search", 5)
                 .entrySet()) {
             for (int i = 1; i <= service.getValue(); i++) {
-                cell.registerChecked("%1$s/%1$s-%2$d".formatted(service.getKey(), i), ports.answering(200), "blue");
+                cell.registerChecked("%1$s/%1$s-%2$s".formatted(service.getKey(), i), ports.answering(200), "blue");
             }
         }
         cell.registerChecked("checkout/checkout-5", ports.answering(503), "green");

@@ -1,8 +1,10 @@
 package io.lockservice.server;
 
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.recovery.DirectoryOpener;
 import java.io.IOException;
@@ -59,6 +61,7 @@ final class RefusedStartTest {
 
     /** The caller gets the reason and the process ends. A supervisor restarts it once the disk works again. */
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void reportsDataThatCannotBeSetAside() throws Exception {
         start(0).stop().toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
         Path segment = data.resolve("journal").resolve("segment-0000000000000001.journal");

@@ -1,8 +1,10 @@
 package io.lockservice.server;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.files.Volume;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a replica leaves in its data directory is described and private. */
+@Needs(POSIX_MODES)
 final class WrittenFilesTest {
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.lockservice.client.certs;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.certs.CertificateDirectory.Change;
 import io.lockservice.client.certs.CertificateDirectory.Entry;
 import io.lockservice.client.credentials.KeyPairs;
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +82,7 @@ class CertificateDirectoryTest {
     }
 
     @Test
+    @Needs(POSIX_MODES)
     void onlyTheOwnerCanReadKeys() throws IOException {
         at(NOW).add(List.of(OPERATOR));
         for (String name : List.of("authority", "operator")) {

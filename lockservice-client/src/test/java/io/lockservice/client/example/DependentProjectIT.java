@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.process.MavenBuilds;
+import io.lockservice.process.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
@@ -107,7 +108,7 @@ class DependentProjectIT extends CellTest {
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         // Short programs: optimising their code takes longer than running it.
         builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        Process process = builder.start();
+        Process process = Programs.withoutUsersJvmOptions(builder).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
         return output;

@@ -3,6 +3,7 @@ package io.lockservice.client.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Programs;
 import io.lockservice.server.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -64,7 +65,7 @@ class QuickStartIT {
         environment.merge("PATH", Path.of(System.getProperty("java.home"), "bin") + ":", (old, java) -> java + old);
         // Ten JVMs start, and none runs for long.
         environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        shell = bash.start();
+        shell = Programs.withoutUsersJvmOptions(bash).start();
         output = shell.inputReader(StandardCharsets.UTF_8);
         // This ends the output, so the test fails with everything that was said. A timeout of JUnit cannot end the
         // reading.

@@ -1,9 +1,11 @@
 package io.lockservice.client.fencing;
 
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import io.lockservice.process.RunningProgram;
 import java.io.File;
 import java.io.IOException;
@@ -112,6 +114,7 @@ class FileTokenStoreTest {
 
     /** The operating system frees the lock of a file as soon as the process closes it anywhere. */
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void aRefusedSecondStoreKeepsTheFileLocked() throws Exception {
         Path link = Files.createSymbolicLink(directory.resolve("link"), file());
         try (FileTokenStore store = FileTokenStore.open(file())) {

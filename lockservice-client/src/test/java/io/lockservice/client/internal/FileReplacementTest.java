@@ -1,9 +1,11 @@
 package io.lockservice.client.internal;
 
+import static io.lockservice.process.Capability.LINUX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import java.io.IOException;
 import java.net.URI;
@@ -13,15 +15,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Needs root, and the tools for POSIX ACLs. */
 @Tag("long")
-@EnabledOnOs(OS.LINUX)
+@Needs(LINUX)
 final class FileReplacementTest {
     private final Path directory;
     private final Path file;

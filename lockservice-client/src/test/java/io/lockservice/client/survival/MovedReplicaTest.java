@@ -1,5 +1,6 @@
 package io.lockservice.client.survival;
 
+import static io.lockservice.process.Capability.MORE_LOOPBACK_ADDRESSES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.ClientOptions;
@@ -12,6 +13,7 @@ import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.transport.Address;
+import io.lockservice.process.Needs;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
@@ -80,6 +82,7 @@ class MovedReplicaTest extends CellTest {
 
     /** Host names are looked up at each connect. A name that is looked up only once would keep the old address. */
     @Test
+    @Needs(MORE_LOOPBACK_ADDRESSES)
     void aReplicaThatHasMovedIsFoundByItsName() throws Exception {
         NetServer before = listen("127.0.0.1", 0);
         int port = before.actualPort();

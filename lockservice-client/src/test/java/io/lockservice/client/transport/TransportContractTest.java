@@ -1,5 +1,6 @@
 package io.lockservice.client.transport;
 
+import static io.lockservice.process.Capability.IPV6;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.credentials.Tls;
+import io.lockservice.process.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -260,6 +262,7 @@ class TransportContractTest {
     }
 
     @Test
+    @Needs(IPV6)
     void anIpv6AddressStandsInBracketsInTheHostHeader() throws Exception {
         HttpServer ipv6 = await(vertx.createHttpServer()
                 .requestHandler(request -> request.response().end(request.getHeader("Host")))
@@ -278,10 +281,12 @@ class TransportContractTest {
         }
         Call lost =
                 new Call(new Address("127.0.0.1", port, false), Lane.CALL, HttpMethod.GET, "/", Map.of(), null, 5_000);
+        String message = String.valueOf(assertInstanceOf(NotSentException.class, failure(transport.send(lost)))
+                .getMessage());
+        // Windows adds words of its own.
         assertEquals(
                 "cannot reach " + lost.address() + ": Connection refused: /127.0.0.1:" + port,
-                assertInstanceOf(NotSentException.class, failure(transport.send(lost)))
-                        .getMessage());
+                message.replaceFirst(": (no further information|getsockopt)", ""));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.lockservice.client.vertx;
 
+import static io.lockservice.process.Capability.IPV6;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
+import io.lockservice.process.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -98,6 +100,7 @@ class ServiceResolverTest extends CellTest {
 
     /** Most servers refuse a request without a Host header, or with one that they cannot parse. */
     @Test
+    @Needs(IPV6)
     void anInstanceWithAnIpv6AddressIsCalledWithAProperHost() {
         int port = TestCell.await(vertx.createHttpServer()
                         .requestHandler(request -> request.response().end(request.getHeader("Host")))

@@ -45,7 +45,10 @@ final class MutantCompiler {
                 String source = Files.readString(file, StandardCharsets.UTF_8);
                 String seamed = Seams.in(source);
                 if (!seamed.equals(source)) {
-                    String type = SOURCES.relativize(file).toString().replaceAll("\\.java$", "");
+                    String type = SOURCES.relativize(file)
+                            .toString()
+                            .replace(File.separatorChar, '/')
+                            .replaceAll("\\.java$", "");
                     sources.add(new Source(nameOf(type), seamed));
                 }
             }

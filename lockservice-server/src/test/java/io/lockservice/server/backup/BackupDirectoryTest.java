@@ -1,11 +1,13 @@
 package io.lockservice.server.backup;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.CheckpointName;
+import io.lockservice.process.Needs;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.storage.checkpoint.DamagedCheckpoint;
 import java.io.IOException;
@@ -20,8 +22,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupDirectoryTest {
@@ -44,7 +44,7 @@ class BackupDirectoryTest {
     }
 
     @Test
-    @EnabledOnOs({OS.LINUX, OS.MAC})
+    @Needs(POSIX_MODES)
     void onlyTheOwnerCanReadABackupAtAnyTime() throws IOException {
         Set<String> modes = new HashSet<>();
         Path file = new BackupDirectory(target, Backups.CELL, 1).add(backups.take(), Instant.EPOCH, () -> {

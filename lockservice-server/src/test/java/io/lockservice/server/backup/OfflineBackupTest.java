@@ -1,5 +1,6 @@
 package io.lockservice.server.backup;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,6 +26,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.log.Member;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
+import io.lockservice.process.Needs;
 import io.lockservice.server.config.CommandLine;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.server.config.Invocation;
@@ -169,6 +171,7 @@ final class OfflineBackupTest {
     }
 
     @Test
+    @Needs(POSIX_MODES)
     void everySlotCanBeReachedFromTheCheckpointBeforeItAndNothingIsChanged() throws IOException {
         for (int i = 2; i <= 7; i++) {
             choose(write("a" + i), write("b" + i));

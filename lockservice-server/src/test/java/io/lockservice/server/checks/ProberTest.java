@@ -1,11 +1,14 @@
 package io.lockservice.server.checks;
 
+import static io.lockservice.process.Capability.IPV6;
+import static io.lockservice.process.Capability.MORE_LOOPBACK_ADDRESSES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import io.lockservice.server.checks.Lookups.Host;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.HealthCheck;
@@ -122,6 +125,7 @@ final class ProberTest {
     }
 
     @Test
+    @Needs(IPV6)
     void theRequestHasTheGivenHeadersAndAValidHost() throws IOException {
         ServerSocket server = listen("::1");
         CompletableFuture<ProbeResult> outcome = probe("::1");
@@ -257,6 +261,7 @@ final class ProberTest {
     }
 
     @Test
+    @Needs({IPV6, MORE_LOOPBACK_ADDRESSES})
     void everyAllowedAddressOfAHostIsTried() throws IOException {
         ServerSocket silent = listen("127.0.0.1");
         ServerSocket failing = listen("127.0.0.2");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,7 +141,9 @@ class CommandLineTest {
     void mistakesExitWithStatus2AndOneLine(String arguments, String expected) {
         var exit = assertInstanceOf(
                 Invocation.Exit.class,
-                CommandLine.parse(arguments.replace("FILE", file).split(" ", -1)));
+                CommandLine.parse(Stream.of(arguments.split(" ", -1))
+                        .map(word -> word.replace("FILE", file))
+                        .toArray(String[]::new)));
         assertEquals(ExitStatus.INVALID, exit.status());
         assertTrue(exit.text().contains(expected), exit.text());
         assertEquals(1, exit.text().lines().count(), exit.text());

@@ -32,7 +32,7 @@ public final class Fuzz {
     private static final int RUNS = 4;
 
     private static final String REPEAT = "repeat it: mvn -B -ntp -q -pl lockservice-server -am test -Dtest='%s'"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dfuzz.inputs=1 -Dfuzz.seed=%d";
+            + " -Dsurefire.failIfNoSpecifiedTests=false -Dfuzz.inputs=1 -Dfuzz.seed=%s";
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

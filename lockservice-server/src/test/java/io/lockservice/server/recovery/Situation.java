@@ -15,6 +15,7 @@ import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
 import io.lockservice.server.storage.journal.SegmentedJournal;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,7 +138,7 @@ enum Situation {
 
     private static List<String> files(Path data) throws IOException {
         try (Stream<Path> all = Files.walk(data)) {
-            return all.map(each -> data.relativize(each).toString())
+            return all.map(each -> data.relativize(each).toString().replace(File.separatorChar, '/'))
                     .filter(name -> !name.endsWith(DurableFiles.DRAFT))
                     .sorted()
                     .toList();

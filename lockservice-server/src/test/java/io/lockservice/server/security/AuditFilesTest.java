@@ -1,8 +1,10 @@
 package io.lockservice.server.security;
 
+import static io.lockservice.process.Capability.FILE_KEYS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class AuditFilesTest {
     @Test
+    @Needs(FILE_KEYS)
     void linesGoToTheNamedFileWhateverHappensToTheOpenOne(@TempDir Path data) throws IOException {
         Path directory = data.resolve("audit");
         Path newest = directory.resolve("audit.0.log");

@@ -1,9 +1,11 @@
 package io.lockservice.server.security;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.TraceId;
+import io.lockservice.process.Needs;
 import io.lockservice.server.security.Identity.Credentials;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -65,6 +67,7 @@ final class AuditLogTest {
     }
 
     @Test
+    @Needs(POSIX_MODES)
     void aFullFileIsReplacedAndTheOldestOneDeleted() throws IOException {
         try (AuditLog log = open(1_000)) {
             for (int i = 0; i < 50; i++) {

@@ -1,5 +1,6 @@
 package io.lockservice.server.storage;
 
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogRecord;
+import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.recovery.SetAside;
@@ -220,6 +222,7 @@ class DataDirectoryTest {
 
     /** The journal may be on another disk. */
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void followsLinksToDirectories() throws IOException {
         Path volume = Files.createDirectories(temporary.resolve("volume"));
         Path journals = Files.createDirectories(temporary.resolve("fast/journal"));

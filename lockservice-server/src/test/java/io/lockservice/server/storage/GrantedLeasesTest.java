@@ -1,7 +1,9 @@
 package io.lockservice.server.storage;
 
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.process.Needs;
 import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.journal.JournalSettings;
 import java.io.IOException;
@@ -50,6 +52,7 @@ class GrantedLeasesTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void anUnreadableFileCountsAsTheLongestLease() throws IOException {
         startWith(2_000, true);
         Path file = top.resolve("data").resolve("journal").resolve(GrantedLeases.FILE);

@@ -1,5 +1,6 @@
 package io.lockservice.server.storage;
 
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -8,6 +9,7 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
+import io.lockservice.process.Needs;
 import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A small file that cannot be read does not prevent a start if its content can be assumed or does not matter. */
+@Needs(SYMBOLIC_LINKS)
 class UnreadableFilesTest {
     private static final JournalSettings SETTINGS = new JournalSettings(1 << 16, 1 << 16, 1 << 14);
 

@@ -1,5 +1,6 @@
 package io.lockservice.server.storage.checkpoint;
 
+import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -12,6 +13,7 @@ import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
+import io.lockservice.process.Needs;
 import io.lockservice.wire.UnknownFormat;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +22,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointStoreTest {
@@ -70,7 +70,7 @@ class CheckpointStoreTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @Needs(LINUX)
     void aDeletedCheckpointUsesNoDiskSpace() throws IOException {
         Path mappings = Path.of("/proc/self/maps");
         write(50);

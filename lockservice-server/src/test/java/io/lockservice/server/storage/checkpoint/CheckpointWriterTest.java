@@ -1,5 +1,6 @@
 package io.lockservice.server.storage.checkpoint;
 
+import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
+import io.lockservice.process.Needs;
 import io.lockservice.server.driver.CheckpointStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,8 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointWriterTest {
@@ -150,7 +150,7 @@ class CheckpointWriterTest {
 
     /** A deleted file uses disk space as long as it is open. */
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @Needs(LINUX)
     void closesAFileSomeTimeAfterAPeerReadIt() throws Exception {
         Path opened = Path.of("/proc/self/fd");
         CheckpointStore store = CheckpointStore.open(directory, "test", 1_000);

@@ -1,10 +1,12 @@
 package io.lockservice.server.storage.files;
 
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -52,6 +54,7 @@ final class DurableFilesTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void deletesALinkButNotWhatItLeadsTo() throws IOException {
         Path kept = Files.createFile(
                 Files.createDirectory(path.resolve("elsewhere")).resolve("kept"));

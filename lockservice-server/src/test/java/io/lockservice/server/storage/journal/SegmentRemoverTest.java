@@ -1,11 +1,14 @@
 package io.lockservice.server.storage.journal;
 
+import static io.lockservice.process.Capability.FILE_KEYS;
+import static io.lockservice.process.Capability.HARD_LINKS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogRecord;
+import io.lockservice.process.Needs;
 import io.lockservice.server.storage.files.DirectoryFiles;
 import io.lockservice.server.storage.files.SegmentFiles;
 import io.lockservice.server.storage.journal.SimulatedFiles.Operation;
@@ -108,6 +111,7 @@ class SegmentRemoverTest {
     }
 
     @Test
+    @Needs(HARD_LINKS)
     void aHardLinkToASegmentKeepsItsContent(@TempDir Path directory) throws IOException {
         Path journals = Files.createDirectory(directory.resolve("journal"));
         try (SegmentedJournal journal = withTwoSegments(new DirectoryFiles(journals))) {
@@ -120,6 +124,7 @@ class SegmentRemoverTest {
     }
 
     @Test
+    @Needs(FILE_KEYS)
     void aRealFileShrinksAfterItsNameIsGone(@TempDir Path directory) throws IOException {
         DirectoryFiles disk = new DirectoryFiles(directory);
         try (SegmentedJournal journal = withTwoSegments(disk);

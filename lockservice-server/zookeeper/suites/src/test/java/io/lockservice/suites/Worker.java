@@ -3,6 +3,7 @@ package io.lockservice.suites;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockservice.process.Kdc;
+import io.lockservice.process.Programs;
 import io.lockservice.suites.Results.State;
 import io.vertx.core.Vertx;
 import java.io.BufferedReader;
@@ -62,7 +63,7 @@ final class Worker {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             List<String> command = new ArrayList<>(group.command());
             command.add(String.valueOf(listener.getLocalPort()));
-            Process process = new ProcessBuilder(command)
+            Process process = Programs.withoutUsersJvmOptions(new ProcessBuilder(command))
                     .redirectErrorStream(true)
                     .redirectOutput(Redirect.appendTo(log.toFile()))
                     .start();

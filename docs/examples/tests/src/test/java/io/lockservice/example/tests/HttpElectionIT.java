@@ -1,6 +1,7 @@
 package io.lockservice.example.tests;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,13 +9,12 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.testkit.ClientNetwork;
+import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /** The election in a shell script follows the rules that it states. */
 class HttpElectionIT extends ExampleFixture {
@@ -22,7 +22,7 @@ class HttpElectionIT extends ExampleFixture {
     private static final String LOCK = "/v1/locks/ls/local/examples/http-leader";
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @Needs(LINUX)
     void itFollowsTheRules() throws Exception {
         Programs.require("curl", "curl");
         List<String> command = List.of("../http-election/elect.sh");

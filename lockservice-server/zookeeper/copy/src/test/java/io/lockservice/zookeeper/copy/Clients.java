@@ -63,7 +63,9 @@ final class Clients {
     static Result copy(Map<String, String> environment, String... arguments) {
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output, true);
-        return new Result(new Main(environment, out, out, false).run(arguments), output.toString());
+        return new Result(
+                new Main(environment, out, out, false).run(arguments),
+                output.toString().replace(System.lineSeparator(), "\n"));
     }
 
     /** Waits until the server is there. */
