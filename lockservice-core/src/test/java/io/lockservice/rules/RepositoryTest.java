@@ -3,11 +3,13 @@ package io.lockservice.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,10 +29,17 @@ final class RepositoryTest {
                 "marks of unfinished work");
     }
 
-    /** A test that lacks a tool or a right fails. {@code .ci/report} finds the tests that were skipped in other ways. */
+    /** A test states in {@code @Needs} what a machine may lack. Besides that, only a property on the command line may select a test. */
     @Test
-    void noTestSkipsItself() {
-        assertNoneHas(tests(), "\\bAssumptions\\b|TestAbortedException", "tests that skip themselves");
+    void onlyNeedsSkipsATest() {
+        assertNoneHas(
+                tests().filter(file -> !file.endsWith("Needs.java")),
+                "\\bAssumptions\\b|TestAbortedException|ExecutionCondition",
+                "tests that skip themselves; use @Needs");
+        assertNoneHas(
+                tests().filter(file -> !file.resolveSibling("").endsWith("languages")),
+                "jupiter\\.api\\.(Disabled|condition\\.(?!EnabledIfSystemProperty;))",
+                "tests with a condition of JUnit; use @Needs");
     }
 
     @Test
@@ -71,7 +80,9 @@ final class RepositoryTest {
                     .sorted()
                     .toList();
             for (int i = 0; i < names.size(); i++) {
-                assertTrue(names.get(i).startsWith(String.format("%04d-", i + 1)), "numbered: " + names.get(i));
+                assertTrue(
+                        names.get(i).startsWith(String.format(Locale.ROOT, "%04d-", i + 1)),
+                        "numbered: " + names.get(i));
                 assertTrue(index.contains(names.get(i)), "listed: " + names.get(i));
             }
         }
@@ -103,7 +114,7 @@ final class RepositoryTest {
 
     /** The tests of a package are marked by the package they test. */
     private static Path besideMain(Path folder) {
-        return Path.of(folder.toString().replace("/src/test/", "/src/main/"));
+        return Path.of(folder.toString().replace(File.separatorChar, '/').replace("/src/test/", "/src/main/"));
     }
 
     private static boolean isNullMarked(Path folder) {

@@ -157,8 +157,12 @@ final class Lockctl {
         this.shell = new Shell(console, options);
     }
 
-    /** Runs one command line and returns its exit status. */
-    static int run(Console console, String... arguments) {
+    /**
+     * Runs one command line and returns its exit status.
+     *
+     * @param encoding the character set from which the arguments were decoded
+     */
+    static int run(Console console, String[] arguments, @Nullable String encoding) {
         Lockctl root = new Lockctl(console);
         CommandLine line = root.line(arguments);
         Arguments split;
@@ -167,9 +171,7 @@ final class Lockctl {
         } catch (CommandFailure unclear) {
             return root.shell.failed(unclear);
         }
-        @Nullable
-        String lost = SystemText.problem(
-                split.own(), System.getProperty("user.dir"), System.getProperty(SystemText.ENCODING));
+        @Nullable String lost = SystemText.problem(split.own(), System.getProperty("user.dir"), encoding);
         if (lost != null) {
             // With damaged arguments, it could change another node than the user meant.
             console.note(lost);
@@ -212,7 +214,7 @@ final class Lockctl {
                 .setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(console.colour() ? Ansi.ON : Ansi.OFF))
-                .setExecutionStrategy(new EmptyArguments())
+                .setExecutionStrategy(new ArgumentChecks())
                 .setParameterExceptionHandler(failures)
                 .setExecutionExceptionHandler(failures);
     }

@@ -4,6 +4,7 @@ import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.StandardInput;
 import io.lockservice.client.cli.shell.StandardOutput;
 import io.lockservice.client.internal.libraries.Libraries;
+import io.lockservice.text.SystemText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -41,6 +42,6 @@ public final class Main {
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Console console =
                 new Console(StandardInput.open(), new StandardOutput(), err, System.getenv(), Ansi.AUTO.enabled());
-        System.exit(Lockctl.run(console, arguments));
+        System.exit(Lockctl.run(console, arguments, System.getProperty(SystemText.ENCODING)));
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.lockservice.client.cli.shell.Console;
+import io.lockservice.process.Needs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,8 +31,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code lockctl backup} against a replica that is slow, fails, or is of an earlier release. */
@@ -118,7 +118,7 @@ class BackupCommandTest {
     }
 
     @Test
-    @EnabledOnOs({OS.LINUX, OS.MAC})
+    @Needs(POSIX_MODES)
     void onlyTheOwnerCanReadABackupAtAnyTime() throws IOException {
         Files.delete(file);
         List<String> modes = new CopyOnWriteArrayList<>();
@@ -193,6 +193,6 @@ class BackupCommandTest {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 Map.of(),
                 false);
-        return Lockctl.run(console, arguments());
+        return Ran.statusOf(console, arguments());
     }
 }

@@ -1,8 +1,11 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
+import static io.lockservice.process.Capability.SHELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -14,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@Needs(SHELL)
 class EditCommandTest extends CommandTest {
     private static final String NAME = "/ls/local/app/K\u00e4se it's.yaml";
 
@@ -60,6 +64,7 @@ class EditCommandTest extends CommandTest {
     }
 
     @Test
+    @Needs(POSIX_MODES)
     void anEditorMayHaveSpacesInItsPathAndTheFileMayBeNew() throws IOException {
         run("rm", "-r", "/ls/local/app").done();
         Path editor = Files.writeString(directory.resolve("my editor"), "#!/bin/sh\nprintf new > \"$1\"\n");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
+import io.lockservice.process.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -62,7 +63,9 @@ class LargeTreeIT extends CellTest {
         builder.command().add("--quiet");
         builder.environment().putAll(Map.of("LC_ALL", "C", "LOCKSERVICE_CELL", String.join(",", cell.urls())));
         long before = requests();
-        Process process = builder.redirectErrorStream(true).start();
+        Process process = Programs.withoutUsersJvmOptions(builder)
+                .redirectErrorStream(true)
+                .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), said);
         long requests = requests() - before;

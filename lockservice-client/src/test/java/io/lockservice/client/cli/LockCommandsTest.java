@@ -1,5 +1,8 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.LINUX;
+import static io.lockservice.process.Capability.SETSID;
+import static io.lockservice.process.Capability.SHELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +16,7 @@ import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** {@code lock} and {@code elect} in this process. {@link LockctlJarIT} has what needs a process of its own. */
+@Needs(SHELL)
 class LockCommandsTest extends CommandTest {
     private static final String NAME = "/ls/local/job";
 
@@ -122,6 +127,7 @@ class LockCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs({LINUX, SETSID})
     void aLostLockStopsProcessesThatHaveLeftTheCommand() throws Exception {
         Path pids = directory.resolve("pids");
         String worker = "sh -c 'echo $$ >> " + pids + "; exec sleep 600'";
@@ -135,6 +141,7 @@ class LockCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(LINUX)
     void aLeaderThatIsReplacedStopsWhatEarlierRunsHaveLeftBehind() throws Exception {
         Path pids = directory.resolve("pids");
         try (Running elect = start("elect", NAME, "--", "sh", "-c", "sleep 600 & echo $! >> " + pids)) {

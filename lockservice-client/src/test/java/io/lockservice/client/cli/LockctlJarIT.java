@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.testkit.ClientNetwork;
+import io.lockservice.process.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -67,7 +68,7 @@ class LockctlJarIT extends CellTest {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("LOCKSERVICE_CELL", String.join(",", cell.urls()));
-        Process process = builder.start();
+        Process process = Programs.withoutUsersJvmOptions(builder).start();
         started.add(process);
         return process;
     }

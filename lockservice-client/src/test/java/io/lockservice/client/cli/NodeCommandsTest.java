@@ -65,7 +65,7 @@ class NodeCommandsTest extends CommandTest {
         Path file = Files.write(directory.resolve("bytes"), bytes);
         run("put", "/ls/local/b ü%", file.toString()).done();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        assertEquals(0, Lockctl.run(console(out), "cat", "/ls/local/b ü%"));
+        assertEquals(0, Ran.statusOf(console(out), "cat", "/ls/local/b ü%"));
         assertArrayEquals(bytes, out.toByteArray());
         assertEquals("b ü%\n", run("ls", "/ls/local/b ü%").done().out());
         run("put", "/ls/local/x", directory.resolve("none").toString()).failed(1, "there is no local file");
@@ -168,7 +168,7 @@ class NodeCommandsTest extends CommandTest {
         BufferedReader lines =
                 new BufferedReader(new InputStreamReader(new PipedInputStream(out), StandardCharsets.UTF_8));
         CompletableFuture<Integer> watch = CompletableFuture.supplyAsync(
-                () -> Lockctl.run(console(out), "watch", "/ls/local/w", "--since", "0", "--count", "4"));
+                () -> Ran.statusOf(console(out), "watch", "/ls/local/w", "--since", "0", "--count", "4"));
         assertTrue(lines.readLine().contains("node-created     /ls/test/w"));
         assertTrue(lines.readLine().contains("node-created     /ls/test/w/a"));
         cell.stop(cell.urls()[0]);
@@ -190,7 +190,7 @@ class NodeCommandsTest extends CommandTest {
                 LockServiceClient writer = LockServiceClient.connect(other.url())) {
             other.grow(writer, 20);
             CompletableFuture<Integer> watch = CompletableFuture.supplyAsync(() ->
-                    Lockctl.run(console(out, other.url()), "watch", "/ls/local", "--since", "0", "--count", "22"));
+                    Ran.statusOf(console(out, other.url()), "watch", "/ls/local", "--since", "0", "--count", "22"));
             for (int i = 0; i < 20; i++) {
                 assertTrue(lines.readLine().contains("/ls/test/grown"));
             }

@@ -56,8 +56,18 @@ record Ran(int status, String out, String err) {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 environment,
                 false);
-        int status = Lockctl.run(console, arguments);
-        return new Ran(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        int status = statusOf(console, arguments);
+        return new Ran(status, text(out), text(err));
+    }
+
+    /** Runs a command line. Its arguments do not pass through the operating system, so they are whole under every locale. */
+    static int statusOf(Console console, String... arguments) {
+        return Lockctl.run(console, arguments, "UTF-8");
+    }
+
+    /** Returns what a command has printed. Lines end with {@code \n}, also on Windows. */
+    static String text(ByteArrayOutputStream printed) {
+        return printed.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 
     /** The command succeeded, and printed nothing to standard error. */

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.SHELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +11,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.process.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -27,6 +29,7 @@ final class RenderCommandTest extends CommandTest {
     private static final String LIMIT = "/ls/local/app/limit";
 
     @Test
+    @Needs(SHELL)
     void theCommandRunsOnlyAfterARealChange() throws Exception {
         instance("a", "127.0.0.1");
         put(LIMIT, "1\n");
@@ -145,6 +148,7 @@ final class RenderCommandTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void aBurstIsCombinedAndEndlessChangesStillArrive() throws Exception {
         put(LIMIT, "0");
         String[] line = render("{{file " + LIMIT + "}}\n", "--settle", "0.5", "--", "sh", "-c", logging());
@@ -176,6 +180,7 @@ final class RenderCommandTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void aFailedCommandIsRepeatedAlsoByTheNextRun() throws Exception {
         Path works = directory.resolve("works");
         String script = "test -e " + works + " && " + logging();
@@ -191,6 +196,7 @@ final class RenderCommandTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void aCommandThatHangsIsStopped() throws Exception {
         String script = "sleep 600 & echo $! > " + log() + "; wait";
         run(render("text", "--once", "--command-timeout", "1", "--", "sh", "-c", script))
@@ -199,6 +205,7 @@ final class RenderCommandTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void theFileStaysWhileTheCellIsAway() throws Exception {
         instance("a", "localhost");
         put(LIMIT, "1");

@@ -122,7 +122,7 @@ class RenewedTokenTest {
 
     private static void answer(HttpExchange exchange) throws IOException {
         long next = String.valueOf(exchange.getRequestURI().getQuery()).contains("since=1") ? 2 : 1;
-        String events = "{\"revision\":%d,\"events\":[{\"revision\":%d,\"index\":1,\"type\":\"node-created\"}]}"
+        String events = "{\"revision\":%s,\"events\":[{\"revision\":%s,\"index\":1,\"type\":\"node-created\"}]}"
                 .formatted(next, next);
         switch (exchange.getRequestURI().getPath()) {
             case "/v1/events" -> reply(exchange, 200, JSON, events);

@@ -33,7 +33,7 @@ final class Running implements AutoCloseable {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 Map.of("LOCKSERVICE_CELL", String.join(",", urls)),
                 false);
-        thread = new Thread(() -> status.complete(Lockctl.run(console, arguments)), "lockctl");
+        thread = new Thread(() -> status.complete(Ran.statusOf(console, arguments)), "lockctl");
         thread.start();
     }
 
@@ -51,11 +51,11 @@ final class Running implements AutoCloseable {
     }
 
     String out() {
-        return out.toString(StandardCharsets.UTF_8);
+        return Ran.text(out);
     }
 
     String err() {
-        return err.toString(StandardCharsets.UTF_8);
+        return Ran.text(err);
     }
 
     void awaitNote(String words) throws Exception {

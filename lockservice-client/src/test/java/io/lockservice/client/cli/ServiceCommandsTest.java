@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.SHELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceInstance;
+import io.lockservice.process.Needs;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -100,7 +102,7 @@ class ServiceCommandsTest extends CommandTest {
                 new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8),
                 Map.of("LOCKSERVICE_CELL", String.join(",", cell.urls())),
                 false);
-        ended = CompletableFuture.supplyAsync(() -> Lockctl.run(console, arguments));
+        ended = CompletableFuture.supplyAsync(() -> Ran.statusOf(console, arguments));
         return lines;
     }
 
@@ -133,6 +135,7 @@ class ServiceCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void aCommandIsRegisteredWhileItRuns() throws Exception {
         Path stop = directory.resolve("stop");
         CompletableFuture<Ran> running = CompletableFuture.supplyAsync(() -> run(
@@ -168,6 +171,7 @@ class ServiceCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void aRestartedContainerWithANewAddressReplacesItsOldEntry() throws Exception {
         Path stop = directory.resolve("stop");
         // The old container's session is still alive, as it is for one lease after a container was killed.
@@ -197,6 +201,7 @@ class ServiceCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void aCommandIsFoundOnlyWhileItsHealthCheckSucceeds() throws Exception {
         Path stop = directory.resolve("stop");
         AtomicInteger status = new AtomicInteger(503);

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.SHELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,7 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.process.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -97,6 +99,7 @@ class ServiceStatusTest extends CommandTest {
     }
 
     @Test
+    @Needs(SHELL)
     void aPortIsCheckedByTcp() throws Exception {
         Path stop = directory.resolve("stop");
         CompletableFuture<Ran> running;
@@ -145,11 +148,12 @@ class ServiceStatusTest extends CommandTest {
                     directory.resolve("headers"),
                     "\ufeffAuthorization:  Bearer secret \r\n\r\n",
                     StandardCharsets.UTF_16LE);
-            run(("register web 1 --address 127.0.0.1 --port 80 --check http:/health --health-interval 500ms --health-timeout 30 --check-port "
-                                    + shop.getAddress().getPort()
-                                    + " --health-header Host:shop.example --health-header-file "
-                                    + headers)
-                            .split(" "))
+            String line =
+                    "register web 1 --address 127.0.0.1 --port 80 --check http:/health --health-interval 500ms --health-timeout 30 --check-port "
+                            + shop.getAddress().getPort()
+                            + " --health-header Host:shop.example --health-header-file";
+            run(Stream.concat(Stream.of(line.split(" ")), Stream.of(headers.toString()))
+                            .toArray(String[]::new))
                     .done();
             awaitHealth("up ");
             works.set(false);

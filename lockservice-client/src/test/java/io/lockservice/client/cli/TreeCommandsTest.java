@@ -1,5 +1,9 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.ANY_FILE_NAME;
+import static io.lockservice.process.Capability.HARD_LINKS;
+import static io.lockservice.process.Capability.POSIX_MODES;
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -12,6 +16,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
+import io.lockservice.process.Needs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -87,6 +92,7 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(ANY_FILE_NAME)
     void aTreeComesBackAsItWas() throws IOException {
         local("a b/K\u00e4se %20+?.yaml", "a b.txt", "e\u0301/\ud83d\ude00", "-rf", "back\\slash", ".env", "A", "a");
         LocalFiles.write(in(), "binary", new byte[] {0, (byte) 0xFF, '\r', '\n'});
@@ -236,6 +242,7 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(POSIX_MODES)
     void aNewExportIsPrivateAndAnExistingDirectoryKeepsItsMode() throws IOException {
         put("password", "secret");
         run(exporting()).succeeded();
@@ -247,6 +254,7 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs({SYMBOLIC_LINKS, HARD_LINKS, POSIX_MODES})
     void anExportWritesThroughNoLink() throws IOException {
         local("outside");
         Files.createDirectory(out());
@@ -270,6 +278,7 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void anImportFollowsLinksOnlyOnRequest() throws IOException {
         local("a");
         LocalFiles.write(out(), "shared", new byte[] {'s'});
@@ -283,6 +292,7 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @Needs(ANY_FILE_NAME)
     void allThatTheCellWouldRefuseIsFoundBeforeTheFirstWrite() throws IOException {
         local("a", "line\nend", "d/".repeat(30) + "deep");
         LocalFiles.write(in(), "large", new byte[(256 << 10) + 1]);

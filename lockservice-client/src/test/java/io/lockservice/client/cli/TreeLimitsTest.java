@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.testkit.TokenCell;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,8 +38,13 @@ class TreeLimitsTest {
         cell.start(1);
     }
 
+    /** Runs {@code line}. The words IN and OUT stand for the local directories, whose paths may have spaces. */
     private Ran as(String principal, String line) {
-        return Ran.with(cell.environment(principal), "", line.split(" "));
+        Map<String, String> paths = Map.of("IN", in.toString(), "OUT", out.toString());
+        String[] words = Stream.of(line.split(" "))
+                .map(word -> paths.getOrDefault(word, word))
+                .toArray(String[]::new);
+        return Ran.with(cell.environment(principal), "", words);
     }
 
     private void files(int count) throws IOException {
@@ -54,15 +61,15 @@ class TreeLimitsTest {
         as("operator", "acl add a a-web").done();
         as("operator", "acl set -r --read a " + APP + "/secrets").succeeded();
 
-        as("b-api", "import --prune " + in + " " + APP).succeeded();
+        as("b-api", "import --prune IN " + APP).succeeded();
         assertEquals(
                 "f0\nsecrets/\nsecrets/key\n",
                 as("a-web", "ls -R " + APP).done().out());
         assertEquals(
                 "lockctl: you may not read what is in secrets/\n",
                 as("b-api", "ls -R " + APP).err());
-        as("b-api", "export " + APP + " " + out).failedAfterWaiting(1, "secrets is not readable for you");
-        as("b-api", "export --exclude secrets " + APP + " " + out).succeeded();
+        as("b-api", "export " + APP + " OUT").failedAfterWaiting(1, "secrets is not readable for you");
+        as("b-api", "export --exclude secrets " + APP + " OUT").succeeded();
         assertEquals(LocalFiles.of(in), LocalFiles.of(out));
     }
 
@@ -75,8 +82,8 @@ class TreeLimitsTest {
             large[0] = round;
             LocalFiles.write(in, "f2-large", large);
 
-            as("a-web", "import " + in + " " + APP).succeeded();
-            as("a-web", "export " + APP + " " + out).succeeded();
+            as("a-web", "import IN " + APP).succeeded();
+            as("a-web", "export " + APP + " OUT").succeeded();
             assertEquals(LocalFiles.of(in), LocalFiles.of(out));
         }
     }
@@ -87,13 +94,13 @@ class TreeLimitsTest {
         String znodes = " /ls/local/zookeeper/app";
         LocalFiles.write(in, "large", new byte[1 << 20]);
 
-        as("a-web", "import " + in + " " + APP).failedAfterWaiting(1, "may have 262144");
-        as("a-web", "import " + in + znodes).succeeded();
-        as("a-web", "export" + znodes + " " + out).succeeded();
+        as("a-web", "import IN " + APP).failedAfterWaiting(1, "may have 262144");
+        as("a-web", "import IN" + znodes).succeeded();
+        as("a-web", "export" + znodes + " OUT").succeeded();
         assertEquals(LocalFiles.of(in), LocalFiles.of(out));
 
         LocalFiles.write(in, "large", new byte[(1 << 20) + 1]);
-        as("a-web", "import " + in + znodes).failedAfterWaiting(1, "may have 1048576");
+        as("a-web", "import IN" + znodes).failedAfterWaiting(1, "may have 1048576");
     }
 
     @Test
@@ -101,7 +108,7 @@ class TreeLimitsTest {
         start("quotas: {principalRequests: 50, directoryNodes: 150}\n");
         files(200);
 
-        Ran ran = as("a-web", "import --timeout 1 " + in + " " + APP).failedAfterWaiting(1, "quota-exceeded");
+        Ran ran = as("a-web", "import --timeout 1 IN " + APP).failedAfterWaiting(1, "quota-exceeded");
 
         assertTrue(ran.err().contains("stopped after 128 of 201 changes"), ran::toString);
     }

@@ -11,9 +11,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -223,6 +227,21 @@ class UsageTest {
     }
 
     @Test
+    void aFileOfArgumentsThatLosesCharactersIsRefused(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("arguments"), "/ls/local/a\u0081", StandardCharsets.ISO_8859_1);
+        Ran ran = run("--timeout", "0.2", "rm", "@" + file);
+        // The last byte is invalid in ASCII and in UTF-8. Some older character sets have a character for it.
+        boolean isLost = new String(Files.readAllBytes(file), Charset.defaultCharset()).endsWith("\ufffd");
+        assertEquals(isLost, ran.status() == 2 && ran.err().contains("has lost characters"), ran::toString);
+    }
+
+    @Test
+    void aVariableThatIsNoPathIsNamed() {
+        Ran.with(Map.of("LOCKSERVICE_CELL", NOWHERE[0], "LOCKSERVICE_BEARER_TOKEN_FILE", "a\0"), "", "ls")
+                .failed(2, "LOCKSERVICE_BEARER_TOKEN_FILE is not a path");
+    }
+
+    @Test
     void aFailedWriteToStandardOutputIsAnError() {
         OutputStream full = new OutputStream() {
             @Override
@@ -237,7 +256,7 @@ class UsageTest {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 Map.of(),
                 false);
-        assertEquals(1, Lockctl.run(console, "completion"));
+        assertEquals(1, Ran.statusOf(console, "completion"));
         assertTrue(err.toString(StandardCharsets.UTF_8).contains("output is incomplete"));
     }
 

@@ -116,7 +116,7 @@ public final class BenchCommand extends CellCommand {
                 int filled = (int) (BAR * Math.min(wholeMs, wholeMs - load.leftMs()) / wholeMs);
                 console()
                         .err()
-                        .print("\r%-10s [%s%s] %d"
+                        .print("\r%-10s [%s%s] %s"
                                 .formatted(workload, "#".repeat(filled), ".".repeat(BAR - filled), load.operations()));
                 console().err().flush();
             }

@@ -3,6 +3,8 @@ package io.lockservice.client.cli.shell;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.Tls;
+import io.lockservice.text.SystemText;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -107,7 +109,16 @@ public final class IdentityOptions {
 
     private static @Nullable Path file(@Nullable Path option, String variable, Console console) {
         String value = console.variable(variable);
-        return option != null || value == null ? option : Path.of(value);
+        if (option != null || value == null) {
+            return option;
+        }
+        try {
+            return Path.of(value);
+        } catch (InvalidPathException invalid) {
+            String lost = SystemText.problem(value, System.getProperty(SystemText.ENCODING));
+            throw CommandFailure.usage(
+                    variable + " " + (lost == null ? "is not a path on this system; name a file" : lost));
+        }
     }
 
     private static void put(Map<String, String> variables, String name, @Nullable Path file) {

@@ -1,10 +1,12 @@
 package io.lockservice.client.cli.program;
 
+import static io.lockservice.process.Capability.SHELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.virtual.VirtualTime;
+import io.lockservice.process.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,12 +14,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
-@EnabledOnOs({OS.LINUX, OS.MAC})
+@Needs(SHELL)
 class GuardedProgramTest {
     /** The clock stands still, and the lease runs down only to each margin. So nothing else can cause a signal. */
     @Test

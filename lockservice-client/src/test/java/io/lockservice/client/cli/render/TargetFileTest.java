@@ -1,5 +1,7 @@
 package io.lockservice.client.cli.render;
 
+import static io.lockservice.process.Capability.POSIX_MODES;
+import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -21,6 +24,7 @@ final class TargetFileTest {
     private static final byte[] NEW = "new".getBytes(UTF_8);
 
     @Test
+    @Needs(POSIX_MODES)
     void aReaderKeepsTheOldFileAndTheNewOneKeepsModeAndOwner(@TempDir Path directory) throws IOException {
         Path path = Files.writeString(directory.resolve("file"), "old");
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r--r-----"));
@@ -43,6 +47,7 @@ final class TargetFileTest {
     }
 
     @Test
+    @Needs({SYMBOLIC_LINKS, POSIX_MODES})
     void aLinkStaysAlsoIfItsFileIsNew(@TempDir Path directory) throws IOException {
         Path real = Files.createDirectory(directory.resolve("available")).resolve("file");
         Path link = Files.createSymbolicLink(directory.resolve("enabled"), directory.relativize(real));
@@ -56,6 +61,7 @@ final class TargetFileTest {
     }
 
     @Test
+    @Needs(SYMBOLIC_LINKS)
     void whatIsNoFileIsRefused(@TempDir Path directory) throws IOException {
         assertThrows(CommandFailure.class, () -> new TargetFile(directory));
         assertThrows(CommandFailure.class, () -> new TargetFile(directory.resolve("missing/file")));
