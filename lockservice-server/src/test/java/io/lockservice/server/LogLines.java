@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import java.text.MessageFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -25,7 +26,8 @@ public final class LogLines extends Handler implements AutoCloseable {
 
     @Override
     public void publish(LogRecord record) {
-        lines.add(MessageFormat.format(record.getMessage(), record.getParameters()));
+        // The server's Main sets this locale.
+        lines.add(new MessageFormat(record.getMessage(), Locale.ROOT).format(record.getParameters()));
     }
 
     @Override

@@ -48,7 +48,8 @@ class HistoryCommandsTest {
     }
 
     private String[] words(String line) {
-        return WORD.matcher(line.replace("~", top) + " --timeout 60")
+        // The short names of Windows have a tilde before a digit.
+        return WORD.matcher(line.replaceAll("~(?!\\d)", top) + " --timeout 60")
                 .results()
                 .map(MatchResult::group)
                 .toArray(String[]::new);
@@ -113,7 +114,7 @@ class HistoryCommandsTest {
         LocalFiles.write(local, "changed", "new\n".getBytes(UTF_8));
         LocalFiles.write(local, "added/file", new byte[0]);
         String undo =
-                undoIn(run("import --prune " + local + " '~/a b'").succeeded().err());
+                undoIn(run("import --prune '" + local + "' '~/a b'").succeeded().err());
 
         assertEquals(
                 List.of(
@@ -135,12 +136,12 @@ class HistoryCommandsTest {
         assertEquals("old\ngone\n", run("cat '~/a b/changed' '~/a b/gone/file'").out());
         JsonNode redone = run(redo + " --json").succeeded().json();
         assertEquals(5, redone.path("count").asInt());
-        assertEquals(List.of(), changes("import --prune " + local + " '~/a b'"));
+        assertEquals(List.of(), changes("import --prune '" + local + "' '~/a b'"));
 
         put("a b/changed", "theirs");
         run(redone.path("undo").asText().replace("lockctl ", "")).failed(1, "(generation-mismatch)");
         assertFalse(
-                run("import " + local + " /ls/local/plain").succeeded().err().contains("undo"));
+                run("import '" + local + "' /ls/local/plain").succeeded().err().contains("undo"));
     }
 
     @Test

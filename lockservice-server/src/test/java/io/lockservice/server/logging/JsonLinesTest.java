@@ -8,8 +8,10 @@ import java.time.Instant;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.util.DefaultLocale;
 
 /** A log record as a line of JSON. */
+@DefaultLocale("en") // The JDK writes numbers by the locale, which the server's Main fixes.
 final class JsonLinesTest {
     private final LogRecord record = new LogRecord(Level.WARNING, "peer {0} is \"away\"\n");
 
@@ -34,7 +36,7 @@ final class JsonLinesTest {
         assertEquals(1, line.lines().count());
         String error = new JsonObject(line).getString("error");
         assertTrue(
-                error.startsWith("java.lang.IllegalStateException: broken\n\tat "
+                error.startsWith("java.lang.IllegalStateException: broken" + System.lineSeparator() + "\tat "
                         + getClass().getName()),
                 error);
     }

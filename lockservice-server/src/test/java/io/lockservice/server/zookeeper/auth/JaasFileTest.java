@@ -16,9 +16,11 @@ import java.util.Set;
 import javax.security.auth.Subject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.util.DefaultLocale;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@DefaultLocale("en") // The JDK writes numbers by the locale, which the server's Main fixes.
 class JaasFileTest {
     @TempDir
     Path directory;
