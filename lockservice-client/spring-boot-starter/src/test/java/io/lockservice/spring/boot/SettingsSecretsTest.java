@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.example.rotation.PasswordRotation;
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
+import com.zaxxer.hikari.metrics.IMetricsTracker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +15,11 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jasypt.encryption.StringEncryptor;
 import org.junit.jupiter.api.Test;
@@ -139,27 +143,78 @@ class SettingsSecretsTest extends SettingsFixture {
         assertThat(read(PAGE)).contains("```java\n" + program.substring(program.indexOf("@Component")) + "```\n");
         assertEquals(2, read(PAGE).split("```java\n").length - 1, "Each program of the page needs a test here");
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
-        String file = "spring.datasource:\n  url: " + url + "\n  username: %s\n  password: %s";
         try (Connection admin = DriverManager.getConnection(url, "blue", "old");
                 Statement sql = admin.createStatement()) {
-            write("shop.yml", file.formatted("blue", cipher("old")));
+            writeLogin(url, "blue", "old");
             HikariDataSource pool = start(WithDatabase.class, KEY).getBean(HikariDataSource.class);
             try (Connection inUse = pool.getConnection()) {
                 sql.execute("create user green password 'new' admin");
-                write("shop.yml", file.formatted("green", cipher("typo")));
+                writeLogin(url, "green", "typo");
                 until(() -> output.getAll().contains("refuses the change"));
                 assertEquals("old", pool.getPassword());
-                write("shop.yml", file.formatted("green", cipher("new")));
+                writeLogin(url, "green", "new");
                 until(() -> output.getAll().contains("never refreshes the bean 'dataSource'"));
                 assertEquals("BLUE", inUse.getMetaData().getUserName());
                 assertThat(inUse.isValid(0)).isTrue();
             }
-            until(() -> {
-                try (Connection next = pool.getConnection()) {
-                    return next.getMetaData().getUserName().equals("GREEN");
+            assertThat(usersOfAllConnections(pool)).containsOnly("GREEN");
+            sql.execute("create user red password 'new' admin");
+            writeLogin(url, "red", "new");
+            until(() -> output.getAll().contains("gives new values to [spring.datasource.username]"));
+            assertThat(usersOfAllConnections(pool)).containsOnly("RED");
+        }
+    }
+
+    @Test
+    void aRotationAlsoReplacesTheConnectionThatThePoolIsOpening(CapturedOutput output) throws SQLException {
+        String url = "jdbc:h2:mem:" + UUID.randomUUID();
+        CompletableFuture<Boolean> loggedIn = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayJoinPool = new CompletableFuture<>();
+        try (Connection admin = DriverManager.getConnection(url, "blue", "old");
+                Statement sql = admin.createStatement()) {
+            sql.execute("create user green password 'new' admin");
+            writeLogin(url, "blue", "old");
+            HikariDataSource pool = start(WithDatabase.class, KEY).getBean(HikariDataSource.class);
+            // The pool reports each connection but its first, after the login and before it adds the connection.
+            pool.setMetricsTrackerFactory((name, statistics) -> new IMetricsTracker() {
+                @Override
+                public void recordConnectionCreatedMillis(long millis) {
+                    loggedIn.complete(true);
+                    mayJoinPool.join();
                 }
             });
+            pool.getConnection().close();
+            until(loggedIn::isDone);
+            writeLogin(url, "green", "new");
+            HikariPoolMXBean counts = pool.getHikariPoolMXBean();
+            until(() -> output.getAll().contains("gives new values")
+                    || (counts.getTotalConnections() == 0 && counts.getThreadsAwaitingConnection() > 0));
+            mayJoinPool.complete(true);
+            until(() -> output.getAll().contains("gives new values"));
+            assertThat(usersOfAllConnections(pool)).containsOnly("GREEN");
+        } finally {
+            mayJoinPool.complete(true);
         }
+    }
+
+    private void writeLogin(String url, String user, String password) {
+        write(
+                "shop.yml",
+                "spring.datasource:\n  url: %s\n  username: %s\n  password: %s".formatted(url, user, cipher(password)));
+    }
+
+    /** Borrows all connections at once, because the pool would give one thread the same connection each time. */
+    private static List<String> usersOfAllConnections(HikariDataSource pool) throws SQLException {
+        List<Connection> borrowed = new ArrayList<>();
+        while (borrowed.size() < pool.getMaximumPoolSize()) {
+            borrowed.add(pool.getConnection());
+        }
+        List<String> users = new ArrayList<>();
+        for (Connection each : borrowed) {
+            users.add(each.getMetaData().getUserName());
+            each.close();
+        }
+        return users;
     }
 
     @Test
