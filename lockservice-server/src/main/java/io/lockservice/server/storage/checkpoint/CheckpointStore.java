@@ -7,6 +7,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.files.DirectoryFiles;
+import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -41,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class CheckpointStore {
     private static final Logger LOG = System.getLogger(CheckpointStore.class.getName());
     private static final Pattern FILE = Pattern.compile("checkpoint-(\\d{1,19})");
+
+    /** Releases up to version 8 wrote the digits of the machine's locale, such as Arabic ones, and then did not find the file. */
+    private static final Pattern WITH_LOCAL_DIGITS = Pattern.compile("checkpoint-([\\p{Nd}&&\\D]{19})");
+
     private static final Pattern HELD_BACK = Pattern.compile("restored-(\\d{1,19})");
     private static final String NEW = "checkpoint.new";
     private static final String DAMAGED = ".damaged";
@@ -70,6 +76,9 @@ public final class CheckpointStore {
             DirectoryFiles.force(Check.present(directory.toAbsolutePath().getParent(), "a directory in another"));
         }
         Files.deleteIfExists(directory.resolve(NEW));
+        for (Map.Entry<Long, Path> each : files(directory, WITH_LOCAL_DIGITS).entrySet()) {
+            DurableFiles.move(each.getValue(), fileOf(directory, each.getKey()));
+        }
         return new CheckpointStore(directory, cell, maxContentBytes);
     }
 
@@ -393,7 +402,11 @@ public final class CheckpointStore {
     }
 
     public Path fileOf(CheckpointName name) {
-        return directory.resolve("checkpoint-%019d".formatted(name.slot()));
+        return fileOf(directory, name.slot());
+    }
+
+    private static Path fileOf(Path directory, long slot) {
+        return directory.resolve(String.format(Locale.ROOT, "checkpoint-%019d", slot));
     }
 
     /**
