@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -31,6 +32,8 @@ public final class Main {
 
     /** Runs what {@code arguments} request. Returns when the server has started. */
     public static void main(String[] arguments) {
+        // Programs read the log, so its levels, times and numbers must not follow the machine's language.
+        Locale.setDefault(Locale.ROOT);
         LogFormat.useText();
         setNameServer();
         PrintStream out = System.out;

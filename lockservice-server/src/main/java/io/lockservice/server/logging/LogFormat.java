@@ -1,5 +1,7 @@
 package io.lockservice.server.logging;
 
+import java.io.UncheckedIOException;
+import java.io.UnsupportedEncodingException;
 import java.util.Arrays;
 import java.util.TimeZone;
 import java.util.logging.ConsoleHandler;
@@ -30,10 +32,19 @@ public final class LogFormat {
         }
     }
 
-    /** Logs each record as {@linkplain JsonLines JSON} from now on. */
+    /** Logs each record as {@linkplain JsonLines JSON} from now on, in UTF-8 on every machine. */
     public static void useJson() {
         Arrays.stream(Logger.getLogger("").getHandlers())
                 .filter(ConsoleHandler.class::isInstance)
-                .forEach(handler -> handler.setFormatter(new JsonLines()));
+                .forEach(LogFormat::useJson);
+    }
+
+    private static void useJson(Handler handler) {
+        try {
+            handler.setEncoding("UTF-8");
+        } catch (UnsupportedEncodingException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        handler.setFormatter(new JsonLines());
     }
 }

@@ -41,7 +41,7 @@ public final class ProblemsResource {
         return """
                 <!doctype html>
                 <html lang="en"><head><meta charset="utf-8"><title>%1$s</title></head>
-                <body><h1>%1$s</h1><p><code>%2$d %3$s</code></p><p>%4$s</p></body></html>
+                <body><h1>%1$s</h1><p><code>%2$s %3$s</code></p><p>%4$s</p></body></html>
                 """.formatted(escape(code.title()), code.status(), code.label(), escape(code.advice()));
     }
 
