@@ -29,6 +29,8 @@ public final class Volume {
             "@eaDir",
             "#recycle",
             "#snapshot",
+            "desktop.ini",
+            "Thumbs.db",
             "$RECYCLE.BIN",
             "System Volume Information");
 
