@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -42,15 +43,13 @@ public final class FileReplacement {
      * @param isDurable whether the content must be on the disk first
      */
     public static void replace(Path file, byte[] content, boolean isDurable) throws IOException {
-        boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
+        boolean isPosix = isPosix(file);
         // Who opened the part before it had its rights could read it for good. So it is in a directory that nobody else
         // can enter.
         Path hidden = file.resolveSibling(
                 ".lockctl-" + Long.toUnsignedString(ThreadLocalRandom.current().nextLong()) + ".part");
-        Path part = (isPosix
-                        ? Files.createDirectory(hidden, PosixFilePermissions.asFileAttribute(OWNER_ONLY))
-                        : Files.createDirectory(hidden))
-                .resolve("new");
+        Path part =
+                Files.createDirectory(hidden, initialMode(hidden, OWNER_ONLY)).resolve("new");
         try {
             letOwnerIn(hidden);
             boolean exists = Files.exists(file);
@@ -81,6 +80,17 @@ public final class FileReplacement {
             }
             Files.delete(hidden);
         }
+    }
+
+    /** The attributes that create {@code path} with this mode. Without POSIX modes, the path inherits its directory's rights. */
+    public static FileAttribute<?>[] initialMode(Path path, Set<PosixFilePermission> mode) {
+        return isPosix(path)
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(mode)}
+                : new FileAttribute<?>[0];
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
     /** Gives the owner of a new scratch directory the rights that a umask such as 177, or a default ACL, has withheld. */
