@@ -41,9 +41,11 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <tests.left.out>long | alone | manual</tests.left.out>
-    <!-- Each JVM loads and compiles the same classes again. So more than one pays only for many tests, or for those that wait. -->
-    <tests.forks>1</tests.forks>
+    <!-- The tags of the tests that only .ci/full runs. Each is the name of a part there. -->
+    <tests.parts>clients | console | examples | hosts | mutants | programs | releases | slow | zookeeper</tests.parts>
+    <tests.left.out>long | manual | ${tests.parts}</tests.left.out>
+    <!-- A module that sets this to false compiles the shared fixtures with its tests. A test jar would be missing in a build without tests. -->
+    <fixtures.skip>true</fixtures.skip>
     <!-- A build without tests also leaves out the Javadoc. -->
     <maven.test.skip>false</maven.test.skip>
     <javadoc.skip>${maven.test.skip}</javadoc.skip>
@@ -52,13 +54,13 @@
     <cyclonedx.skip>true</cyclonedx.skip>
     <!-- InvalidBlockTag does not know @hidden. Javadoc checks the tags. -->
     <lint.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.checks>
-    <!-- Error Prone takes 40 s for the code of tests. Without the long tests it only does the null checks there. -->
-    <lint.tests.left.out>-XepDisableAllChecks</lint.tests.left.out>
     <!-- Generated cases: a sample by default, and all of them with the long tests. -->
     <sim.seeds>8</sim.seeds>
     <fuzz.percent>20</fuzz.percent>
     <!-- Most tests are short: optimising their code takes longer than running it. Huge pages save page faults on Linux. -->
-    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.options}</tests.jvm>
+    <!-- Further options for the JVMs of the tests. The build names no collector, because Java refuses to start if the user names another. -->
+    <tests.options/>
     <!-- A fixed time makes two builds of one commit give the same jars. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <!-- Maven Central demands these facts, and config/packages/release sets them. The defaults are in a domain that cannot exist. -->
@@ -338,6 +340,45 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <skipAddTestSource>${fixtures.skip}</skipAddTestSource>
+              <sources>
+                <source>${maven.multiModuleProjectDirectory}/lockservice-server/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+          <!--
+            Sets the number of test JVMs, unless -Dforks does. Each gets a core and 3 GiB for itself and its replicas, within a container's
+            limits. There are at most four, because Java lets each heap grow to a quarter of the memory.
+          -->
+          <execution>
+            <id>forks</id>
+            <goals>
+              <goal>bsh-property</goal>
+            </goals>
+            <configuration>
+              <properties>
+                <property>forks</property>
+              </properties>
+              <source>
+                machine = java.lang.management.ManagementFactory.getOperatingSystemMXBean();
+                long bytes = com.sun.management.OperatingSystemMXBean.class.getMethod("getTotalMemorySize", null).invoke(machine, null);
+                int shares = (int) (bytes / (3L * 1024 * 1024 * 1024));
+                forks = Math.max(1, Math.min(4, Math.min(Runtime.getRuntime().availableProcessors(), shares)));
+              </source>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>
@@ -581,8 +622,12 @@
           <version>3.6.1</version>
           <configuration>
             <excludedGroups>${tests.left.out}</excludedGroups>
-            <forkCount>${tests.forks}</forkCount>
+            <forkCount>${forks}</forkCount>
             <argLine>${tests.jvm}</argLine>
+            <environmentVariables>
+              <!-- Tests compare the system's errors, such as "Connection refused", which the C library would translate. -->
+              <LANGUAGE>C</LANGUAGE>
+            </environmentVariables>
             <!-- A test that hangs fails with a dump of all threads, also if it ignores interrupts. -->
             <systemPropertyVariables>
               <sim.seeds>${sim.seeds}</sim.seeds>
@@ -617,24 +662,10 @@
           <artifactId>forbiddenapis</artifactId>
           <version>3.11</version>
         </plugin>
-        <!-- A module that names it compiles the shared fixtures with its tests. A test jar would be missing in a build without tests. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
           <version>3.6.1</version>
-          <executions>
-            <execution>
-              <id>fixtures</id>
-              <goals>
-                <goal>add-test-source</goal>
-              </goals>
-              <configuration>
-                <sources>
-                  <source>${maven.multiModuleProjectDirectory}/lockservice-server/src/fixtures/java</source>
-                </sources>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -673,13 +704,11 @@
 
   <profiles>
     <profile>
-      <!-- Who skips the tests only wants the jars. -->
+      <!-- The linters triple the time of compiling, and need a JDK that they know. So a build runs them only on request, as .ci/run does. -->
       <id>lint</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
+      <properties>
+        <javadoc.phase>package</javadoc.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -705,6 +734,7 @@
                 <arg>-Xlint:all,-processing,-options,-classfile</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${lint.checks}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -719,24 +749,6 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne ${lint.checks}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne ${lint.tests.left.out} ${lint.checks}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>
@@ -777,6 +789,12 @@
       </modules>
     </profile>
     <profile>
+      <id>hosts</id>
+      <modules>
+        <module>lockservice-client/spring-boot-starter/boot-3</module>
+      </modules>
+    </profile>
+    <profile>
       <id>long-tests</id>
       <activation>
         <property>
@@ -784,7 +802,6 @@
         </property>
       </activation>
       <modules>
-        <module>lockservice-client/spring-boot-starter/boot-3</module>
         <module>lockservice-server/zookeeper/tests</module>
         <module>lockservice-server/zookeeper/suites</module>
         <!-- Its tests are only compiled. -->
@@ -794,34 +811,10 @@
         <module>lockservice-server/comparison</module>
       </modules>
       <properties>
-        <tests.left.out>alone | manual</tests.left.out>
-        <lint.tests.left.out/>
+        <tests.left.out>manual | ${tests.parts}</tests.left.out>
         <sim.seeds>200</sim.seeds>
         <fuzz.percent>100</fuzz.percent>
-        <javadoc.phase>package</javadoc.phase>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>alone</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups>alone</groups>
-                  <excludedGroups combine.self="override"/>
-                  <!-- They start several processes, and expect them to answer in time. -->
-                  <forkCount>2</forkCount>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- A test that is asked for by name runs, long or not. -->

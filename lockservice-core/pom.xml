@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.lockservice.core</module.name>
-    <tests.forks>2</tests.forks>
   </properties>
 
   <build>

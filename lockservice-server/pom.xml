@@ -16,8 +16,8 @@
 
   <properties>
     <module.name>io.lockservice.server</module.name>
+    <fixtures.skip>false</fixtures.skip>
     <runnable.main>io.lockservice.server.Main</runnable.main>
-    <tests.forks>4</tests.forks>
     <released.vertx.version>5.0.12</released.vertx.version>
   </properties>
 
@@ -189,10 +189,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
       </plugin>
@@ -270,12 +266,7 @@
 
   <profiles>
     <profile>
-      <id>generated-client</id>
-      <activation>
-        <property>
-          <name>env.LONG_TESTS</name>
-        </property>
-      </activation>
+      <id>programs</id>
       <build>
         <plugins>
           <plugin>

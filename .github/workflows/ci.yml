@@ -1,4 +1,4 @@
-# Tests each change, and publishes each tag. docs/changing/release.md explains the variables and secrets.
+# Tests each change, runs the other tests each night, and publishes each tag. docs/changing/release.md explains the variables and secrets.
 name: CI
 
 on:
@@ -6,12 +6,14 @@ on:
   push:
     branches: [main]
     tags: ['v*']
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 env:
-  LANG: C.UTF-8
   # The checkout belongs to the runner's user, but the container runs as root.
   GIT_CONFIG_COUNT: 1
   GIT_CONFIG_KEY_0: safe.directory
@@ -36,6 +38,35 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
+
+  full:
+    if: github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container: *debian
+    steps:
+      - *checkout
+      - *micromamba
+      - run: .ci/full
+
+  # Builds and tests as the README says, with the runner's own JDK and Maven. Windows runs the steps in PowerShell 7.
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - *checkout
+      - run: mvn -B -ntp -q "-Dmaven.test.skip=true" install
+      - name: Start a cell and take a lock
+        shell: bash
+        run: |
+          java -jar lockservice-server/target/lockservice-server.jar &
+          trap 'kill $!' EXIT
+          MSYS_NO_PATHCONV=1 java -jar lockservice-client/target/lockctl.jar --timeout 120 lock /ls/local/app/nightly -- java -version
+      - run: mvn -B -ntp verify
 
   # Reports a wrong tag or a missing variable without waiting for the tests.
   settings:
@@ -63,7 +94,7 @@ jobs:
           SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
 
   release:
-    needs: [test, settings]
+    needs: [test, full, settings]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container: *debian

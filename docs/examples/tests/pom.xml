@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>io.lockservice.example.tests</module.name>
+    <fixtures.skip>false</fixtures.skip>
     <mdep.skip>true</mdep.skip>
   </properties>
 
@@ -99,15 +100,10 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The tests mostly wait for leases to end. -->
-          <forkCount>3</forkCount>
+          <forkCount>${forks}</forkCount>
         </configuration>
         <executions>
           <execution>

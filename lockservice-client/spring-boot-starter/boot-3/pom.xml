@@ -161,6 +161,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Here all tests belong to the part "hosts" of .ci/full, whatever their tags. -->
+          <groups>any() | none()</groups>
+        </configuration>
         <executions>
           <execution>
             <id>default-test</id>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lockservice.zookeeper.copy</module.name>
+    <fixtures.skip>false</fixtures.skip>
     <runnable.main>io.lockservice.zookeeper.copy.Main</runnable.main>
     <!-- It is a program in the packages, and no library. -->
     <maven.install.skip>true</maven.install.skip>
@@ -103,10 +104,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lockservice.programs</module.name>
+    <fixtures.skip>false</fixtures.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The versions are Kafka's choice, and nothing here is shipped. -->
@@ -102,10 +103,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -181,6 +178,8 @@
             <configuration>
               <skip>false</skip>
               <skipTests>false</skipTests>
+              <!-- Each test runs a cluster of another program beside its cell. -->
+              <forkCount>1</forkCount>
               <systemPropertyVariables>
                 <server.jar>${project.basedir}/../../target/lockservice-server.jar</server.jar>
                 <lockctl.jar>${project.basedir}/../../../lockservice-client/target/lockctl.jar</lockctl.jar>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lockservice.zookeeper</module.name>
+    <fixtures.skip>false</fixtures.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The versions are ZooKeeper's choice, and nothing here is shipped. -->
@@ -75,13 +76,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -60,7 +60,7 @@ final class ManyClientsTest {
         CLOSE_OWNER_OF_LOCK
     }
 
-    @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void tenTimesTheClientsMakeNoStepLonger(Bulk bulk) {

@@ -45,7 +45,7 @@ final class ShortStepsTest {
         EXPIRE_MANY_SESSIONS_WITH_LOCKS
     }
 
-    @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void tenTimesTheStateMakesNoStepLonger(Bulk bulk) {

@@ -37,7 +37,7 @@ final class RepositoryTest {
                 "\\bAssumptions\\b|TestAbortedException|ExecutionCondition",
                 "tests that skip themselves; use @Needs");
         assertNoneHas(
-                tests().filter(file -> !file.resolveSibling("").endsWith("languages")),
+                tests(),
                 "jupiter\\.api\\.(Disabled|condition\\.(?!EnabledIfSystemProperty;))",
                 "tests with a condition of JUnit; use @Needs");
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page History, and the differences before a save, in a real browser. The user is bob, who is no operator. */
-@Tag("long")
+@Tag("console")
 class ConsoleHistoryTest {
     private static final String CONFIG = "/ls/test/config/";
     private static final String ODD = "<img src=x onerror=alert(1)> \"it's\" 100%25 #1?a=b&c+d,ü@";

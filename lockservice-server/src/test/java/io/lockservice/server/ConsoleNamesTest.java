@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The daily work with files, directories and ACLs in a real browser. The user is bob, who is no operator; ada is the other one. */
-@Tag("long")
+@Tag("console")
 class ConsoleNamesTest {
     private static final String ODD = "<img src=x onerror=alert(1)> \"it's\" 100%25 #1?a=b&c+d,ü@";
     private static final String MARKUP = "</textarea></pre><b>größer</b> &amp; <script>alert(1)</script>";

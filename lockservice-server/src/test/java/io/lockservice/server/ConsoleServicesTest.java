@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console's pages about services in a real browser, with more services than one reply of the cell lists. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("console")
 class ConsoleServicesTest {
     private static final int SERVICES = 1_000;
     private static final int INSTANCES = 3_000;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * operator. Team b may read the services and the reports of team a.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("console")
 class ConsoleTeamsTest {
     private static final String WEB = "/v1/services/a-web/";
 

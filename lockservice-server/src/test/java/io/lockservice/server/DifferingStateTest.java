@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica whose state differs from that of a majority never sets its data aside. */
-@Tag("alone")
+@Tag("slow")
 final class DifferingStateTest {
     private static final String COMPARING = "digest: {everySlots: " + DifferingLog.EVERY_SLOTS + "}\n";
     /** Short, so that missing peers are noticed soon. */

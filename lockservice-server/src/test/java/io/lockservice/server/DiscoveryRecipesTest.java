@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real Prometheus, Traefik and HAProxy follow a service with the recipes of the manual. Only addresses and times differ. */
-@Tag("long")
+@Tag("programs")
 final class DiscoveryRecipesTest {
     private static final Path DOCS = Path.of("..", "docs", "using");
     private static final int INSTANCES = 10;

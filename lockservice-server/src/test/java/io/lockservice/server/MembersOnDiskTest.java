@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whether damaged data is replaced depends on the members of the cell, not on the configuration file. */
-@Tag("long")
+@Tag("slow")
 final class MembersOnDiskTest {
     private static final String SOON = "paxos: {leaseMs: 200, heartbeatMs: 50}\n";
 

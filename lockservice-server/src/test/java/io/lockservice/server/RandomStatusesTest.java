@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Instances fail and recover while replicas die, limits are full and another team floods the checks. A seed repeats the choices of a run,
  * but not its timing.
  */
-@Tag("long")
+@Tag("slow")
 final class RandomStatusesTest {
     private static final long SEED = Long.getLong("statuses.seed", 1);
     private static final int ROUNDS = Integer.getInteger("statuses.rounds", 6);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** All clients are connected to the leader when it stops, so all of them connect to another replica at the same moment. */
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class ReconnectingClientsTest {
     private static final int CLIENTS = 500;
 

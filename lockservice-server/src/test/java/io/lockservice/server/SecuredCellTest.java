@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cell with certificates. */
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class SecuredCellTest {
     private static final String BUS_ONLY = """
             security: {mode: open}

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator restores a backup on one replica while the others keep their data. */
-@Tag("long")
+@Tag("slow")
 final class UnusedBackupTest {
     private static final String FILE = "/v1/files/ls/test/color";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a write was acknowledged, no client reads an older state, even from its cache. */
-@Tag("long")
+@Tag("slow")
 class CachedReadsTest extends CellTest {
     private static final String NAME = "/ls/test/config";
     private static final long LEASE_MS = 2_000;

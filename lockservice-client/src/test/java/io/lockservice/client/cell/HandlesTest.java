@@ -110,7 +110,7 @@ class HandlesTest extends CellTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void directoriesAreListedOverAllPages() {
         Session session = session();
         Nodes nodes = Nodes.of(session);

@@ -77,7 +77,7 @@ class BackupCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void waitsBeyondTheTimeoutForASilentReplicaOfAnEarlierRelease() throws IOException {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         backups(exchange -> {

@@ -28,7 +28,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("slow")
 class CellCommandsTest extends CommandTest {
     @Test
     void theStatusShowsTheNewLeaderAfterAMove() {

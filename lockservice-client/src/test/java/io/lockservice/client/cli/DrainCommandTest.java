@@ -76,7 +76,7 @@ class DrainCommandTest extends CommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aThousandInstancesHaveALineEach() {
         NameRegistry registry = NameRegistry.of(client(), "many");
         TestCell.await(Future.all(IntStream.range(0, 1_000)

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the person on call can find out with lockctl and plain HTTP. */
-@Tag("long")
+@Tag("slow")
 @Timeout(300)
 class IncidentTest {
     private static final String LOCK = "/ls/local/job";

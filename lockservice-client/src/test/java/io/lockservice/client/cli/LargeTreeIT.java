@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * {@code -Dtree.files=N} sets their number.
  */
 @Timeout(1_200)
-@Tag("long")
+@Tag("slow")
 class LargeTreeIT extends CellTest {
     private static final int FILES = Integer.getInteger("tree.files", 20_000);
     private static final Pattern REQUESTS = Pattern.compile("(?m)^lockservice_http_requests_seconds_count\\S* (\\S+)");

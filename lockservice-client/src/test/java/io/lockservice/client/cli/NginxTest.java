@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The recipe of the manual with the real nginx. It never tries a second instance here, so every wrong line would show. */
-@Tag("long")
+@Tag("programs")
 @SuppressWarnings("NullAway.Init")
 final class NginxTest extends CommandTest {
     private static final Pattern RECIPE = Pattern.compile("```nginx\n(.*?)```\\s*```\nlockctl (.*?)\n", Pattern.DOTALL);

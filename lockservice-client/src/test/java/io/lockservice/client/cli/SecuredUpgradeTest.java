@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a cell with tokens from the previous release while its programs run, and closes it. The other upgrades are in the
  * server's {@code UpgradeTest}, which has no {@code lockctl}.
  */
-@Tag("alone")
+@Tag("releases")
 @Timeout(400)
 class SecuredUpgradeTest {
     private static final long PATIENCE_MS = 120_000;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program reports its status to a cell of the previous release, and goes on while that is upgraded. */
-@Tag("long")
+@Tag("releases")
 @Timeout(240)
 class StatusUpgradeTest {
     private final BlockingQueue<Integer> found = new LinkedBlockingQueue<>();

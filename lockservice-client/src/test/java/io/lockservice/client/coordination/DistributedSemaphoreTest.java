@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("slow")
 class DistributedSemaphoreTest extends CellTest {
     private static final String NAME = "/ls/local/app/connections";
     private static final PermitOptions WAITING = PermitOptions.defaults();

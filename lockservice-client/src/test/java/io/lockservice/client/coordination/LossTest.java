@@ -242,7 +242,7 @@ class LossTest {
 
     /** With a small stack, so that the group need not be even larger. */
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aWatchOfALargeGroupDoesNotOverflowTheStack() throws Exception {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable watching = () -> {

@@ -61,7 +61,7 @@ class SemaphoreFairnessTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aThousandSessionsGetAThousandPermits(LockServiceCell cell) {
         callersThatComeAtOnceGetAllPermitsAndNoMore(1_000, 1_000, 2, 1_000, cell);
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * truth. {@code -Devidence.rounds=N} sets the number of rounds; by default each kind comes once. {@code -Devidence.seed=S} repeats the choices of a run, but not
  * its timing. {@code -Devidence.kinds=ALL_DIE,LEADER_DIES} selects kinds of rounds.
  */
-@Tag("alone")
+@Tag("long")
 final class RegistryKillsTest {
     private static final int ROUNDS = Integer.getInteger("evidence.rounds", RegistryRounds.Round.values().length);
     private static final long SEED = Long.getLong("evidence.seed", 1);

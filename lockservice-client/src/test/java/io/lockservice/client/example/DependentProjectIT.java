@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Somebody else's project: the dependencies and programs that the documents print, with only what {@code mvn install} gives it. */
-@Tag("long")
+@Tag("hosts")
 @Timeout(600)
 class DependentProjectIT extends CellTest {
     private static final Path README = Path.of("..", "README.md");

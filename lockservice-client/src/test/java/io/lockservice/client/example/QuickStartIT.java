@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the quick start of {@code docs/running/security.md} as its reader does: each command as printed, in one shell, in a directory
  * that has only the two jars. Only the port numbers are replaced by free ones, because another cell may run on this machine.
  */
-@Tag("long")
+@Tag("examples")
 class QuickStartIT {
     private static final Pattern SECTION = Pattern.compile("\n## Quick start\n(.*?)\n## ", Pattern.DOTALL);
     private static final Pattern BLOCK = Pattern.compile("```(java)?\n(.*?)```", Pattern.DOTALL);

@@ -84,7 +84,7 @@ final class GrpcCellTest extends CellTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aChannelFollowsInstancesThatComeFailDrainAndGoWhileTheLeaderIsKilled() throws Exception {
         awaitAnswers(web, NONE);
         add("a");
@@ -114,7 +114,7 @@ final class GrpcCellTest extends CellTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRollingRestartOfTenInstancesLosesNoCall() throws Exception {
         Set<String> up = new HashSet<>();
         for (int i = 0; i < 10; i++) {
@@ -203,7 +203,7 @@ final class GrpcCellTest extends CellTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aServiceThatTheProgramHasClosedIsResolvedAgain() throws Exception {
         add("a");
         awaitAnswers(web, "a");

@@ -1,6 +1,7 @@
 package io.lockservice.client.languages;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import io.lockservice.server.FreePorts;
 import io.vertx.core.buffer.Buffer;
@@ -31,15 +33,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What every client does when the cell, the network or the program itself fails. */
-@Tag("alone")
-@EnabledOnOs(OS.LINUX)
+@Tag("long")
+@Needs(LINUX)
 class ScenariosTest {
     /** Whatever ends within a test with this lease was given back. */
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -269,6 +269,7 @@ class ScenariosTest {
     }
 
     @Test
+    @Tag("clients")
     void aPausedProgramHearsOfItsLossAndComesBack() throws Exception {
         try (Drivers drivers = drivers(SHORT)) {
             drivers.each(driver -> {
@@ -292,6 +293,7 @@ class ScenariosTest {
     }
 
     @Test
+    @Tag("clients")
     void aWriteWhoseReplyIsLostRunsOnce() throws Exception {
         try (Relay relay = new Relay(cell.urls());
                 Drivers drivers = drivers(relay.urls(), LONG, PATIENT)) {
@@ -308,6 +310,7 @@ class ScenariosTest {
     }
 
     @Test
+    @Tag("clients")
     void anUnknownOutcomeHasItsOwnErrorAndAReleaseIsRetried() throws Exception {
         Relay relay = new Relay(cell.urls());
         try (relay;
@@ -335,6 +338,7 @@ class ScenariosTest {
     }
 
     @Test
+    @Tag("clients")
     void aForcedReleaseEndsALockAndALeadership() throws Exception {
         try (Drivers drivers = drivers(LONG)) {
             drivers.each(driver -> {
@@ -354,6 +358,7 @@ class ScenariosTest {
     }
 
     @Test
+    @Tag("clients")
     void aLockOutlastsAReplicaBehindNginx(@TempDir Path directory) throws Exception {
         String address = "127.0.0.1:" + FreePorts.take(1).get(0);
         String manual = Files.readString(Path.of("../docs/running/proxy.md"));
@@ -398,6 +403,7 @@ class ScenariosTest {
     }
 
     @Test
+    @Tag("clients")
     void aWatchGoesOnInACellThatWasCreatedAgain(@TempDir Path directory) throws Exception {
         try (Drivers drivers = drivers(LONG)) {
             drivers.each(driver -> {
@@ -425,6 +431,7 @@ class ScenariosTest {
     }
 
     @Test
+    @Tag("clients")
     void afterARestoreLocksAreLostAndEverythingElseComesBack(@TempDir Path directory) throws Exception {
         try (Drivers drivers = drivers(LONG)) {
             drivers.each(driver -> {

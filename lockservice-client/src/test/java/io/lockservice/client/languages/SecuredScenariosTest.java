@@ -1,9 +1,11 @@
 package io.lockservice.client.languages;
 
+import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,16 +18,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The clients on a secured cell, and the manual's programs as a reader installs and runs them. */
-@Tag("long")
-@EnabledOnOs(OS.LINUX)
+@Tag("clients")
+@Needs(LINUX)
 class SecuredScenariosTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Duration LEASE = Duration.ofMinutes(10);

@@ -1,11 +1,13 @@
 package io.lockservice.client.languages;
 
+import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Candidates in all languages share an election while they and the replicas fail. A candidate reads the machine's monotonic clock
  * <em>before</em> it asks whether it leads, and <em>after</em> it was elected. So no pause can make two leaders seem to overlap.
  */
-@Tag("alone")
-@EnabledOnOs(OS.LINUX)
+@Tag("clients")
+@Needs(LINUX)
 class SharedElectionTest {
     private static final Duration AT_LEAST = Duration.ofSeconds(Long.getLong("election.seconds", 0));
     private static final Duration LEASE = Duration.ofSeconds(3);

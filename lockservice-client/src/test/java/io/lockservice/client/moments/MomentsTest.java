@@ -39,7 +39,7 @@ class MomentsTest {
     }
 
     /** A machine that stalls for seconds can change a run with real threads, see {@link ProgramThread}. */
-    @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A change of a large service costs what it changes. Counts the bytes on the watchers' connections. */
-@Tag("long")
+@Tag("slow")
 class ManyWatchersTest extends CellTest {
     private static final int INSTANCES = 3_000;
     private static final int WATCHERS = 100;

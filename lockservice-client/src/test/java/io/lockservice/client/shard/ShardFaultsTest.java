@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shards while members and replicas fail. */
-@Tag("long")
+@Tag("slow")
 @LockServiceTest
 class ShardFaultsTest extends ShardFixture {
     private static final ShardOptions MORTAL = ShardOptions.named("mortal")

@@ -32,7 +32,7 @@ import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("slow")
 class LockServiceLockProviderTest extends CellTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** All of ShedLock's contract tests for locks that can be extended, against a real cell. Each has a directory of its own. */
 @Timeout(120)
-@Tag("long")
+@Tag("programs")
 class ShedLockContractTest extends AbstractExtensibleLockProviderIntegrationTest {
     @SuppressWarnings("NullAway.Init")
     private static TestCell cell;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Programs that end in a callback of the client.
  */
-@Tag("long")
+@Tag("slow")
 class ExitTest extends CellTest {
     static final String NAME = "/ls/local/office";
     static final long LEASE_MS = 60_000;

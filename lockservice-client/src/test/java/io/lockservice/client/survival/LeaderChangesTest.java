@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fifty changes of leader in a row, while clients write, lock and lead. */
-@Tag("long")
+@Tag("slow")
 class LeaderChangesTest extends CellTest {
     private static final int CHANGES = 50;
     private static final int WRITERS = 8;

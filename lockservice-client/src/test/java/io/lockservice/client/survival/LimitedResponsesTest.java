@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A proxy such as Envoy cuts responses that take long, and refuses WebSockets. Waits and streams continue all the same. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
-@Tag("long")
+@Tag("slow")
 class LimitedResponsesTest {
     private static final long TIMEOUT_MS = 600;
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
-@Tag("long")
+@Tag("slow")
 class OutageTest {
     /** No longer than it takes for the leases to run out: how much longer makes no difference to anybody but the clock. */
     @Test

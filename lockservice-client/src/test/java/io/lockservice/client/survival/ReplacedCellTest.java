@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The only replica of a cell is replaced twice, while clients that know only the first address do nothing. */
-@Tag("long")
+@Tag("slow")
 class ReplacedCellTest {
     private final List<Integer> ports = FreePorts.take(6);
     private final Map<Integer, ReplicaServer> replicas = new HashMap<>();

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @LockServiceTest
 @SuppressWarnings("LockNotBeforeTry")
-@Tag("long")
+@Tag("slow")
 class SilentCellTest {
     private static final String NAME = "/ls/local/app/silent";
 

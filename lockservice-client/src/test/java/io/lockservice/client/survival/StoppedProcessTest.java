@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * A leader's process is stopped by SIGSTOP for longer than its lease, and continues. This is a real process with all its
  * threads.
  */
-@Tag("long")
+@Tag("slow")
 class StoppedProcessTest extends CellTest {
     static final String ELECTION = "/ls/test/office";
     static final long LEASE_MS = 1_000;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /** What goes wrong with clients and the networks between them and the cell. */
 @Timeout(120)
 @LockServiceTest
-@Tag("long")
+@Tag("slow")
 class ClientFaultsTest {
     private static final Operation READ = Operation.get("/v1/cell");
     private static final Duration LONG = Duration.ofMinutes(1);

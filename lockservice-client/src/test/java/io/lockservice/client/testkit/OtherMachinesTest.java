@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs a cell with TLS and a client on Java's own sockets, as macOS and Windows do. The locales have other digits, another lower case of
  * "I", and another calendar.
  */
-@Tag("long")
+@Tag("slow")
 class OtherMachinesTest {
     private static final String FILE = "/v1/files/ls/local/INDEX";
     private static final String CONTENT = "größe 大";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * Draws faults of replicas, and changes the registry before, during and after each. {@link DerivedStateCheck} then compares. The seed repeats
  * the requests and faults, but not the timing of the threads. {@code -Dderived.rounds} says how often each fault happens.
  */
-@Tag("long")
+@Tag("slow")
 final class RandomDerivedStateTest {
     private static final long SEED = Long.getLong("derived.seed", 1);
     private static final List<String> SERVICES = List.of("web", "api", "Web");

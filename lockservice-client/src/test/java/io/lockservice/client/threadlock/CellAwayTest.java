@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 /** Nothing answers: only the kernel accepts connections. The client itself would retry for an hour. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry")
-@Tag("long")
+@Tag("slow")
 class CellAwayTest {
     private static final long HOUR_MS = 3_600_000;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @LockServiceTest
-@Tag("long")
+@Tag("slow")
 class ElectedVerticleTest {
     private static final AtomicInteger TESTS = new AtomicInteger();
 

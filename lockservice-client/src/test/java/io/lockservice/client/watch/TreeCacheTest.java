@@ -165,7 +165,7 @@ class TreeCacheTest {
 
     /** The files also push the events that one copy needs out of the cell's history. */
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLoadCostsTheSameForEachFileAtAnySize() {
         TreeCache behind = start(APP + "/small");
         world.network.all(ReplicaMode.REFUSING);

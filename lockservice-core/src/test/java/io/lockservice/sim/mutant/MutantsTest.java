@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * The simulation must detect every planted fault. {@code -Dsim.mutant=TEXT} only tests faults whose name contains the
  * text. Most runs do not detect most faults, so {@code seeds-that-notice-mutants.txt} lists the seeds to try first.
  */
-@Tag("long")
+@Tag("mutants")
 class MutantsTest {
     private static final long SEEDS = Long.getLong("sim.mutantSeeds", 400);
 

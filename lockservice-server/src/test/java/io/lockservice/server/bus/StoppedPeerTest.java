@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The system of a suspended peer still accepts connections and data until its buffers are full. */
 @Timeout(60)
-@Tag("long")
+@Tag("slow")
 class StoppedPeerTest {
     private static final int MESSAGE_BYTES = 64 << 10;
     private static final int MESSAGES_OF_A_TURN = 32;

@@ -169,7 +169,7 @@ final class CachingContractTest extends CachingTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aSessionKeepsTenThousandCopiesAtMost() {
         // "more than 10,000 copies of this session"; a list of children and the directory's own stat are two.
         String directory = unique("many");

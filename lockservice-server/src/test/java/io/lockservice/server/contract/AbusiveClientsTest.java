@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The abusive clients that the Chubby paper describes. A quota refuses them, and another client is served as if they were not
  * there.
  */
-@Tag("long")
+@Tag("slow")
 @ContractTest.OwnCell
 class AbusiveClientsTest extends ContractTest {
     private static final String ABUSER = "Authorization: Bearer token-of-mallory";

@@ -172,7 +172,7 @@ final class EventStreamContractTest extends ContractTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void refusesRevisionsWhoseEventsAreNoLongerKept() {
         // "A `since` older than what is kept (at least 100,000 events) is `410 compacted`" (`oldestRevision`)
         String directory = unique("compacted");

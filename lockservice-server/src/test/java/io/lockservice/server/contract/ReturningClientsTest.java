@@ -14,7 +14,7 @@ final class ReturningClientsTest extends ContractTest {
     private static final int CLIENTS = 300;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void allKeepTheirSessionsAndLocks() {
         String directory = unique("returning");
         List<String> sessions = atOnce(client -> begin("POST", "/v1/sessions", "{\"leaseMs\":60000}")).stream()

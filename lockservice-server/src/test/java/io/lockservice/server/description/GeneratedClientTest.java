@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Generates a Python client from the description that the cell serves, and leads with it. */
-@Tag("long")
+@Tag("programs")
 @Timeout(300)
 final class GeneratedClientTest extends ContractTest {
     private static final Path GENERATOR = Path.of("target", "openapi-generator-cli.jar");
@@ -24,7 +24,7 @@ final class GeneratedClientTest extends ContractTest {
 
     @Test
     void leadsUntilTheLockIsReleasedByForce(@TempDir Path folder) throws Exception {
-        assertTrue(Files.exists(GENERATOR), "set LONG_TESTS=1, so that the build fetches the generator");
+        assertTrue(Files.exists(GENERATOR), "add -Pprograms, so that the build fetches the generator");
         Programs.require("python3", "python3");
         generate(folder);
         Path program = folder.resolve("elect.py");

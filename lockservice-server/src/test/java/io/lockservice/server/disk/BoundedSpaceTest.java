@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes much more than the disk may keep, with many small segments and checkpoints. */
-@Tag("long")
+@Tag("slow")
 class BoundedSpaceTest {
     private static final Logger LOG = System.getLogger(BoundedSpaceTest.class.getName());
     private static final int SEGMENT_BYTES = 64 << 10;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose disk takes seconds for a sync hands over, with real journals and the default settings. */
-@Tag("long")
+@Tag("slow")
 class SlowDiskTest {
     private static final long SYNC_MS = 2_000;
     private static final long PATIENT_NANOS = 6 * PAXOS_LEASE_MS.standard() * 1_000_000;

@@ -184,7 +184,7 @@ final class DnsServerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void stopsReadingFromAClientThatReadsNoReplies() throws IOException {
         byte[] large = Messages.framed(Messages.query(WEB, DnsRecordType.SRV));
         try (Socket socket = new Socket()) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * all the time. {@code -Devidence.rounds=N} sets the number of rounds, {@code -Devidence.seed=S} repeats the choices of
  * a run but not its timing.
  */
-@Tag("alone")
+@Tag("long")
 final class KillRoundsTest {
     private static final int ROUNDS = Integer.getInteger("evidence.rounds", 3);
     private static final long SEED = Long.getLong("evidence.seed", 1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The limits for one client on a channel. */
 @Timeout(60)
-@Tag("long")
+@Tag("slow")
 final class ChannelBoundsTest {
     private static final int WINDOW_BYTES = 64 << 10;
     private static final int CONTENT_BYTES = 30_000;

@@ -261,7 +261,7 @@ final class ChannelMessagesTest extends ResourceTest {
 
     /** Every message gets a reply or closes its channel in time, and uses no memory afterwards. */
     @Test
-    @Tag("long")
+    @Tag("slow")
     void randomMessagesGetAReplyOrCloseTheChannel() throws IOException {
         Random random = new Random(20_261_128);
         ChannelClient fuzzed = new ChannelClient(server.url());

@@ -26,7 +26,7 @@ final class IdleConnectionsTest {
     private static final byte[] BEGINNING = "GET /v1/cell HTTP/1.1\r\nHost:".getBytes(StandardCharsets.US_ASCII);
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theyCostLittleMemoryAndKeepNobodyOut() throws IOException {
         List<SocketChannel> idle = new ArrayList<>();
         try (HttpApiFixture server = new HttpApiFixture()) {

@@ -143,7 +143,7 @@ class RequestsFuzzTest {
 
     /** Over sockets, and to replicas that compare their states with each other. */
     @Test
-    @Tag("long")
+    @Tag("slow")
     void requestsToACell(@TempDir Path data) throws Exception {
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
         List<Integer> ports = FreePorts.take(6);

@@ -30,7 +30,7 @@ final class AlertsTest {
     private static final Pattern RUNBOOK = Pattern.compile("runbook_url: (\\S+)#(\\S+)");
 
     @Test
-    @Tag("long")
+    @Tag("programs")
     void eachAlertFiresAtItsFault() throws Exception {
         Programs.require("promtool", "prometheus");
         Programs.Result checked = Programs.run(List.of(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A suspended replica must not execute requests later whose clients have given up. */
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 final class AbandonedRequestsTest {
     private static final long STOPPED_NANOS = TimeUnit.SECONDS.toNanos(3);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads events while replicas are killed and write checkpoints. */
-@Tag("alone")
+@Tag("long")
 final class EventsTest {
     @Test
     void everyFollowerSeesTheSameWithoutAGapWhateverReplicaItAsks(@TempDir Path directory) throws Exception {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command in the log throws, and stops the majority of a cell. The cell comes back with every write that was acknowledged. */
-@Tag("alone")
+@Tag("long")
 final class FailedCommandTest {
     private static final int FILES = 20;
     private static final byte[] NO_BODY = {};
@@ -43,6 +43,7 @@ final class FailedCommandTest {
 
     /** The release throws if a session waits for the lock of an ACL file, and its owner has become an operator since it was opened. */
     @Test
+    @Tag("releases")
     void thisProgramRevivesACellThatVersion7HasStopped() throws Exception {
         Files.write(directory.resolve("tokens.txt"), List.of(tokenLine("operator"), tokenLine("alice")));
         try (CellProcesses cell = new CellProcesses(directory)) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The number of replicas that may still fail, as a metric and in the answer of the cell. */
-@Tag("alone")
+@Tag("long")
 final class FaultToleranceTest {
     private final HttpClient http = HttpClient.newHttpClient();
 

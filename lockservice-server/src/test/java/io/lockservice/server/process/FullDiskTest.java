@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Another program fills the disks. The cell refuses what makes its state larger and serves everything else. Once there is disk
  * space again, it serves all requests without help. The test needs the right to mount a file system.
  */
-@Tag("long")
+@Tag("slow")
 final class FullDiskTest {
     private static final int DISK_MIB = 192;
     private static final String SMALLEST = """

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills replicas under load. No acknowledged write is lost, and the cell continues. */
-@Tag("alone")
+@Tag("long")
 final class KilledReplicasTest {
     @Test
     void twoLeadersAreKilledAndThenAllReplicasAtOnce(@TempDir Path directory) throws Exception {

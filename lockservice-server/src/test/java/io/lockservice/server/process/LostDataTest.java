@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One replica loses its data and the data of another is damaged. Both recover, and the cell can then lose the third. */
-@Tag("alone")
+@Tag("long")
 final class LostDataTest {
     /** A byte in the first batch of a segment, after the header. */
     private static final int FIRST_BATCH = 4096 + 30;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Adds and removes replicas and moves the leader while the cell serves. */
-@Tag("alone")
+@Tag("long")
 final class MembershipTest {
     private final HttpClient http = HttpClient.newHttpClient();
 

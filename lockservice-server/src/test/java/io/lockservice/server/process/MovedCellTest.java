@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves a cell by changing the configuration and restarting the replicas. */
-@Tag("alone")
+@Tag("long")
 final class MovedCellTest {
     @Test
     void replicasUseNewPortsAfterARestart(@TempDir Path directory) throws Exception {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a cell that keeps serving, and restores it, as an operator would. */
-@Tag("long")
+@Tag("slow")
 final class RestoreTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long POLL_NANOS = 20_000_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a cell of three replicas with the steps from {@code docs/running/backup.md}. */
-@Tag("alone")
+@Tag("long")
 final class RestoredCellTest {
     /** Enough writes that a replica learns that most of them were chosen while it runs. */
     private static final int WRITES = 20;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * requests, and must not answer with its old state.
  */
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 final class StoppedReplicaTest {
     private static final String NAME = "web.service.test.ls.";
     private static final String BEFORE = "10.0.0.1";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Counts the system calls that move data for each request. A single replica sends no heartbeats, so these counts do not depend on
  * the speed of the machine. Those of {@code futex} and {@code epoll_wait} do, and are left out.
  */
-@Tag("long")
+@Tag("slow")
 final class SystemCallsTest {
     private static final int REQUESTS = 200;
     private static final String SYNCS = "fsync,fdatasync";

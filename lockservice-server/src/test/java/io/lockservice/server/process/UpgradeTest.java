@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Upgrades a cell from each release and downgrades it again, one replica at a time, while clients write. The log contains what
  * versions could handle differently: the wording of refusals, large files, and comparisons of the replicas' states.
  */
-@Tag("alone")
+@Tag("long")
 final class UpgradeTest {
     /** The number of slots between two comparisons of the states. */
     private static final int DIGEST_EVERY = 100;
@@ -190,9 +190,19 @@ final class UpgradeTest {
         }
     }
 
+    @Test
+    void aCellOfTheLastReleaseIsUpgradedAndDowngradedWhileItServes() throws Exception {
+        upgradeAndDowngrade(Release.newest());
+    }
+
     @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#all")
-    void aCellIsUpgradedAndDowngradedWhileItServes(Release release) throws Exception {
+    @MethodSource("io.lockservice.process.Release#older")
+    @Tag("releases")
+    void aCellOfAnOlderReleaseIsUpgradedAndDowngradedWhileItServes(Release release) throws Exception {
+        upgradeAndDowngrade(release);
+    }
+
+    private void upgradeAndDowngrade(Release release) throws Exception {
         start(release);
         long written = writeSetting("of the release");
         takeCheckpoints();
@@ -265,6 +275,7 @@ final class UpgradeTest {
     }
 
     @Test
+    @Tag("releases")
     void anUpgradeWithAMemberDownKeepsTheRulesAndIsFinishedOnceThatMemberIsUpgraded() throws Exception {
         start(Release.of(PREVIOUS));
         cell.close();
@@ -301,6 +312,7 @@ final class UpgradeTest {
 
     /** Stops all replicas at the same time, and a supervisor restarts them. */
     @Test
+    @Tag("releases")
     void aCellIsUpgradedAllAtOnceByASupervisor() throws Exception {
         start(Release.of(Version.FIRST));
         ExecutorService supervisor = Executors.newSingleThreadExecutor();

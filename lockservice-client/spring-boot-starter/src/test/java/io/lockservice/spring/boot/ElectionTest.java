@@ -185,7 +185,7 @@ class ElectionTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLeaderThatWasCutOffLeadsAgainAndCanHandOver() throws InterruptedException {
         var a = instances.start("a", ROLE, "lockservice.session.lease=3s");
         instances.expect("a leads");

@@ -26,7 +26,7 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
 /** A listener ends the process. Its exit status stays, the other listeners are called, and the locks are free. */
-@Tag("long")
+@Tag("slow")
 @LockServiceTest(replicas = 1)
 class ExitTest {
     private static final List<String> ROLES = List.of("dispatcher", "cleaner");

@@ -42,7 +42,7 @@ import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Mono;
 
 /** The status of an application in the cell, from its start to its end. */
-@Tag("long")
+@Tag("slow")
 @Timeout(180)
 @LockServiceTest(cellPerTest = true, replicas = 1)
 @ExtendWith(OutputCaptureExtension.class)

@@ -19,7 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
 /** Instances restart one by one, with the default settings, while a caller without retries sends requests. */
-@Tag("long")
+@Tag("slow")
 @Timeout(600)
 @LockServiceTest
 class RollingRestartTest {

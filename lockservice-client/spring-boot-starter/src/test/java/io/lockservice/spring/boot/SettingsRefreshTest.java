@@ -629,7 +629,7 @@ class SettingsRefreshTest extends SettingsFixture {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theValuesStayWhileTheCellIsAway(CapturedOutput output) {
         set(2, 2);
         Running running = new Running();

@@ -131,7 +131,7 @@ class SpringTestsTest {
     }
 
     @Nested
-    @Tag("long")
+    @Tag("slow")
     @ApplicationTest
     @DirtiesContext
     @LockServiceTest(replicas = 1, secured = true)

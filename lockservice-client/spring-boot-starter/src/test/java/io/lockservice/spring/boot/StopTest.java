@@ -249,7 +249,7 @@ class StopTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theLeaseIsRenewedWhileTasksEnd() throws Exception {
         var a = leader(Kind.POOL_THAT_WAITS::addTo, ROLE, "lockservice.session.lease=3s");
         a.getBean("workers", Executor.class).execute(this::work);
@@ -259,7 +259,7 @@ class StopTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theLeaseIsRenewedWhileListenersRun() throws Exception {
         var a = leader(
                 own -> Instances.on(own, OnRevokedEvent.class, event -> work()), ROLE, "lockservice.session.lease=3s");

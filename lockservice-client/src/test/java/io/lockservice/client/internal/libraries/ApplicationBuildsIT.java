@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Programs run with the libraries that Maven chooses from the installed POMs and an application's own. */
-@Tag("long")
+@Tag("hosts")
 @Timeout(120)
 @LockServiceTest(replicas = 1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checkpoints in a JVM whose locale has Arabic digits. The test needs {@code env} and the system's locale C.UTF-8. */
-@Tag("long")
+@Tag("slow")
 class LocalDigitsTest {
     @Test
     void namesHaveAsciiDigitsAndThoseOfEarlierReleasesAreFound(@TempDir Path directory) throws Exception {

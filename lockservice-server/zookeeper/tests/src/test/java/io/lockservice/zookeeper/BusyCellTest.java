@@ -13,9 +13,11 @@ import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.SetDataRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that have to wait for their rate, and clients beside busy HTTP callers. */
+@Tag("zookeeper")
 class BusyCellTest {
     private static final int TIMEOUT_MS = 120_000;
 

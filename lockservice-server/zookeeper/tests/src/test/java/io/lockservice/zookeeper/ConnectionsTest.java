@@ -29,10 +29,12 @@ import org.apache.zookeeper.proto.SetDataResponse;
 import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a connection ends, and what the log and the four-letter words say about it. */
+@Tag("zookeeper")
 class ConnectionsTest {
     /** So long that no keep-alive is due within a test. */
     private static final int TIMEOUT_MS = 600_000;

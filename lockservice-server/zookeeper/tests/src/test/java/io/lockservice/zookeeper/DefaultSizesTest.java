@@ -43,10 +43,12 @@ import org.apache.zookeeper.proto.GetEphemeralsResponse;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What ZooKeeper accepts by default, a cell with default settings and a small heap accepts too. */
+@Tag("zookeeper")
 class DefaultSizesTest {
     private static final int TIMEOUT_MS = 600_000;
     private static final String ROOT = "/ls/local/zookeeper";

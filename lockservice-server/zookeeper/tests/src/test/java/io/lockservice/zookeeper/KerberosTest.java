@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ZooKeeper's client logs in with tickets of a real KDC, at a cell and at a real ZooKeeper. Both are set up as for HBase. */
-@Tag("long")
+@Tag("zookeeper")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KerberosTest {
     private static final String SERVICE = "zookeeper/localhost@EXAMPLE.TEST";

@@ -16,9 +16,11 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.GetChildren2Request;
 import org.apache.zookeeper.proto.GetChildren2Response;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists and notifications that take a replica several turns of its event loop. */
+@Tag("zookeeper")
 class LargeDirectoryTest {
     private static final int TIMEOUT_MS = 120_000;
     private static final int IN_A_MULTI = 1_000;

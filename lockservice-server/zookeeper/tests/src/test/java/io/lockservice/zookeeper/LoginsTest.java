@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares logins and ACLs with those of a real ZooKeeper, and checks what a cell adds to them. */
-@Tag("long")
+@Tag("zookeeper")
 class LoginsTest {
     private static final int TIMEOUT_MS = 120_000;
     private static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";

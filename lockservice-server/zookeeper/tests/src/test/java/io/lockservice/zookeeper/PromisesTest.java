@@ -37,9 +37,11 @@ import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What ZooKeeper promises its clients, while replicas fail. */
+@Tag("zookeeper")
 class PromisesTest {
     private static final int TIMEOUT_MS = 30_000;
     private static final LockServiceCell CELL = LockServiceCell.builder()

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.DeleteRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leave, reconnect and close their sessions.
  * {@code -Dzookeeper.seed} and {@code -Dzookeeper.requests} choose other runs.
  */
+@Tag("zookeeper")
 class SameAsZooKeeperTest {
     private static final int REQUESTS = Integer.getInteger("zookeeper.requests", 10_000);
     private static final long SEED = Long.getLong("zookeeper.seed", 1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
 /** A cell of three replicas for each test, and programs that use it. */
-@Tag("long")
+@Tag("examples")
 @Timeout(300)
 abstract class ExampleFixture {
     final LockServiceCell cell = LockServiceCell.start();

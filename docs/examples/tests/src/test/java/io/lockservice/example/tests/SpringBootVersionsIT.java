@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Builds and starts the application of docs/using/spring-boot.md as that page prints it, with each Spring Boot of its table. */
-@Tag("long")
+@Tag("hosts")
 @Timeout(300)
 @LockServiceTest(replicas = 1, cellPerTest = true)
 class SpringBootVersionsIT {

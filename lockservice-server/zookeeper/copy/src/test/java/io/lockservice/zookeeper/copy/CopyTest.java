@@ -54,7 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command against ZooKeeper 3.4 and 3.9 and a cell. Each test has a tree of its own. */
-@Tag("long")
+@Tag("zookeeper")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class CopyTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("alone")
+@Tag("zookeeper")
 class KilledCopyTest {
     @Test
     void aCopyThatIsKilledLeavesNothingOpenAndTheNextOneGoesOn(@TempDir Path directory) throws Exception {
