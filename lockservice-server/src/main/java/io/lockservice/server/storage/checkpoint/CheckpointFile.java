@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
@@ -33,12 +34,33 @@ import org.mapdb.Serializer;
 final class CheckpointFile {
     private static final String RECORDS = "records";
 
+    /** MapDB's default for the number of keys in a node of its tree. The bulk loader fills three quarters of each node. */
+    private static final int WIDE_NODE_KEYS = 32;
+
+    static final int NARROW_NODE_KEYS = 4;
+
     private CheckpointFile() {}
 
     /**
      * Writes {@code checkpoint} to {@code file}, which must not exist. On return the content is durable, but the name of the file is not.
+     *
+     * <p>Starts again with narrow nodes if large records follow each other. MapDB writes and reads a node as one array, and a full heap
+     * may have no contiguous space for a wide node of large records. Narrow nodes are slower for small records.
      */
     static CheckpointName write(Path file, String cell, Checkpoint checkpoint, CheckpointWork work) throws IOException {
+        try {
+            return write(file, cell, checkpoint, work, WIDE_NODE_KEYS);
+        } catch (NodeTooLargeException tooLarge) {
+            Files.delete(file);
+            work.startsAgain();
+            return write(file, cell, checkpoint, work, NARROW_NODE_KEYS);
+        }
+    }
+
+    /** Writes a tree whose nodes have room for {@code nodeKeys} keys. */
+    static CheckpointName write(Path file, String cell, Checkpoint checkpoint, CheckpointWork work, int nodeKeys)
+            throws IOException {
+        WideNodeLimit limit = new WideNodeLimit();
         try (FileChannel channel = PrivateFiles.open(
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             PagedVolume volume = new PagedVolume(file, channel, false);
@@ -47,8 +69,12 @@ final class CheckpointFile {
                     DB.TreeMapSink<byte[], byte[]> sink = db.treeMap(RECORDS)
                             .keySerializer(Serializer.BYTE_ARRAY)
                             .valueSerializer(Serializer.BYTE_ARRAY)
+                            .maxNodeSize(nodeKeys)
                             .createFromSink();
                     CheckpointCodec.write(cell, checkpoint, (key, value) -> {
+                        if (nodeKeys == WIDE_NODE_KEYS) {
+                            limit.add(key.length + value.length);
+                        }
                         sink.put(key, value);
                         work.wrote(key.length + value.length);
                     });
@@ -189,8 +215,8 @@ final class CheckpointFile {
     private static <T> T inMapDb(Work<T> work) throws IOException {
         try {
             return work.run();
-        } catch (UnknownFormat unknown) {
-            throw unknown;
+        } catch (UnknownFormat | NodeTooLargeException forCaller) {
+            throw forCaller;
         } catch (WireException | DBException.DataCorruption damaged) {
             throw new DamagedCheckpoint("its records cannot be read: " + damaged.getMessage(), damaged);
         } catch (RuntimeException | InternalError failed) {
@@ -211,6 +237,30 @@ final class CheckpointFile {
 
     private static CheckpointName name(Trailer trailer) {
         return new CheckpointName(trailer.slot(), trailer.fileBytes(), trailer.fileHash());
+    }
+
+    /** Adds up as many of the latest records as a wide node holds, and throws if they are too large for one node. */
+    private static final class WideNodeLimit {
+        /** Grows with the heap, so that a large state is rarely written twice. Writing a node takes about three times its size. */
+        private static final long MAX_BYTES =
+                Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+        private final int[] latestBytes = new int[WIDE_NODE_KEYS * 3 / 4];
+        private int oldest;
+        private long totalBytes;
+
+        void add(int recordBytes) {
+            totalBytes += recordBytes - latestBytes[oldest];
+            latestBytes[oldest] = recordBytes;
+            oldest = (oldest + 1) % latestBytes.length;
+            if (totalBytes > MAX_BYTES) {
+                throw new NodeTooLargeException();
+            }
+        }
+    }
+
+    private static final class NodeTooLargeException extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 
     /** An iterator over records that tells {@code work} of each one. */

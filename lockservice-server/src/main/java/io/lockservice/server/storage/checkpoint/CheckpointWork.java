@@ -36,6 +36,11 @@ final class CheckpointWork {
         worked(bytes);
     }
 
+    /** The records written so far were discarded. */
+    void startsAgain() {
+        writtenRecords.set(0);
+    }
+
     /** All records were written. */
     void wroteAll() {
         isWritten = true;
