@@ -3,7 +3,9 @@ package io.lockservice.server.http.json;
 import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -51,6 +53,9 @@ public final class JsonText {
      * contiguous pieces of megabytes, which a small heap may not have.
      */
     private static final class Written extends OutputStream {
+        /** Longer text stays in its chunks. G1 needs adjacent free regions for a larger array, and a full heap may have none. */
+        private static final int MAX_CONTIGUOUS_BYTES = 1_000_000;
+
         private Buffer first = Buffer.buffer();
         private final List<byte[]> later = new ArrayList<>(0);
         private int length;
@@ -73,6 +78,10 @@ public final class JsonText {
         Buffer text() {
             if (later.isEmpty()) {
                 return first;
+            }
+            if (length > MAX_CONTIGUOUS_BYTES) {
+                later.add(0, first.getBytes());
+                return BufferInternal.buffer(Unpooled.wrappedBuffer(later.toArray(byte[][]::new)));
             }
             Buffer whole = Buffer.buffer(length).appendBuffer(first);
             later.forEach(whole::appendBytes);
