@@ -17,7 +17,8 @@ cell: local
 # The pod NAME-1 is replica 1. To change the number in a running cell, follow "Change the members" in the manual.
 replicas: 3
 
-# The Java heap of a replica: see docs/running/deploy.md. Its container gets twice as much memory, and at least 512 MiB more.
+# The Java heap of a replica. Give it at least 256: see docs/running/deploy.md.
+# Its container gets twice as much memory, and at least 512 MiB more.
 heapMiB: 512
 
 # The container's other resources. A limit on CPU time pauses a busy leader, which may then lose its lease.

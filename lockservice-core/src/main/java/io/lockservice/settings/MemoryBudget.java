@@ -90,10 +90,10 @@ public record MemoryBudget(long heapBytes) {
 
     /**
      * A refused connection or keep-alive costs a program its locks, and a cell with many clients often has little state. So these
-     * get a larger share of what a heap has beyond the smallest. There they may need room that the state has not used.
+     * get a larger share of what a heap has beyond 128 MiB. There they may need room that the state has not used.
      */
     private long forClients(int divisor, int divisorBeyond) {
-        long smallestBytes = Math.min(heapBytes, 128 * MIB);
-        return smallestBytes / divisor + (heapBytes - smallestBytes) / divisorBeyond;
+        long firstBytes = Math.min(heapBytes, 128 * MIB);
+        return firstBytes / divisor + (heapBytes - firstBytes) / divisorBeyond;
     }
 }

@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaServer {
     private static final Logger LOG = System.getLogger(ReplicaServer.class.getName());
 
-    /** What -Xmx128m gives with any garbage collector: some do not count all of it. */
-    private static final long SMALLEST_HEAP_BYTES = 120L << 20;
+    /** What -Xmx256m gives with any garbage collector: the parallel one leaves out up to a ninth. */
+    private static final long SMALLEST_HEAP_BYTES = 224L << 20;
 
     /** How long to wait after handing over leadership, so that the new leader can answer open calls. */
     private static final long DRAIN_MS = 400;
@@ -144,14 +144,14 @@ public final class ReplicaServer {
         return started.future();
     }
 
-    /** Logs that the heap is too small for checkpoints of large files. By default a JVM uses a quarter of the memory. */
+    /** Logs that the heap is smaller than the manual asks for. The replica starts anyway. By default a JVM uses a quarter of the memory. */
     private static void warnOfHeap() {
         long heapBytes = Runtime.getRuntime().maxMemory();
         if (heapBytes < SMALLEST_HEAP_BYTES) {
             LOG.log(
                     Level.WARNING,
-                    "the heap of {0} MiB may be too small to write checkpoints, and without them the journal grows until"
-                            + " the disk is full: start this replica with -Xmx128m or more",
+                    "the heap of {0} MiB may run out under load or during a checkpoint:"
+                            + " start this replica with -Xmx256m or more",
                     heapBytes >> 20);
         }
     }

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shares, limits and the audit log are the same on every port. The replica has the smallest heap, so that its limits are small. */
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 final class AllPortsTest {
     /** With a smaller limit on content, a ZooKeeper request that exceeds it would be too long to get a reply. */
@@ -50,8 +50,8 @@ final class AllPortsTest {
             files: {maxContentBytes: 1048576}
             quotas: {watches: 9, principalRequests: 50}""";
 
-    private static final int LARGE_BYTES = 250_000;
-    private static final int MEDIUM_BYTES = 20_000;
+    private static final int LARGE_BYTES = 500_000;
+    private static final int MEDIUM_BYTES = 40_000;
     private static final TestAuthority CA = new TestAuthority("authority");
     private static final Map<String, SSLContext> CREDENTIALS = new HashMap<>();
 
@@ -75,7 +75,7 @@ final class AllPortsTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         CA.replicas(directory, true, 1);
-        cell = CellProcesses.single(directory, SETTINGS, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
+        cell = CellProcesses.single(directory, SETTINGS, "-Xmx256m", "-XX:+ExitOnOutOfMemoryError");
         operator = new ApiClient.Plain(socket(Port.HTTP, "operator"));
         await(
                 "the replica is ready",
@@ -291,7 +291,7 @@ final class AllPortsTest {
 
     @Test
     void theLengthOfAZooKeeperFrameAloneTakesNoMemory() throws Exception {
-        for (int length : List.of(1_000_000, 750_000)) {
+        for (int length : List.of(1_000_000, 1_000_000, 750_000, 750_000)) {
             done(((ZooKeeperClient) connect(Port.ZOOKEEPER, greedy)).readAndAnnounce("/own", length));
         }
         assertEquals(0, used(Limit.BODY_BYTES, greedy));
@@ -303,7 +303,7 @@ final class AllPortsTest {
         List<ZooKeeperClient> slow = new ArrayList<>();
         while (slow.size() < 20) {
             slow.add((ZooKeeperClient) connect(Port.ZOOKEEPER, greedy));
-            slow.get(slow.size() - 1).beginWrite("/large", LARGE_BYTES, LARGE_BYTES - 100_000);
+            slow.get(slow.size() - 1).beginWrite("/large", LARGE_BYTES, LARGE_BYTES - 200_000);
         }
         await("the share is used up", () -> isLogged(Limit.BODY_BYTES.key()));
         for (PortClient each : slow) {

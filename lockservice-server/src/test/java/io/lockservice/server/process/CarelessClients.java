@@ -64,12 +64,12 @@ final class CarelessClients {
         this.clients = ThreadLocal.withInitial(() -> new RetryingClient(cell, replica, () -> {}));
     }
 
-    /** The events of these writes would take 38 MB, more than the whole state may. */
+    /** The events of these writes would take 89 MB, more than the whole state may. */
     void longNames() throws Exception {
         ask("PUT", "/v1/nodes" + LONG_DIRECTORY, null, "{\"parents\":true}");
         String body = writes(LONG_DIRECTORY + "/" + "f".repeat(240));
         // One after the other: on a busy machine, many at once would time out and be repeated.
-        for (int n = 0; n < 300; n++) {
+        for (int n = 0; n < 700; n++) {
             // The outcomes end with their session.
             String session = open("{\"leaseMs\":3600000}");
             assertEquals(200, ask("POST", "/v1/txn", session, body).status());
@@ -80,7 +80,7 @@ final class CarelessClients {
 
     void metadata() throws Exception {
         Queue<String> sessions = new ConcurrentLinkedQueue<>();
-        assertTrue(untilFull(5_000, n -> {
+        assertTrue(untilFull(20_000, n -> {
             Answer answer = ask("POST", "/v1/sessions", null, METADATA);
             if (answer.status() != FULL) {
                 sessions.add(answer.json().get("session").asText());
@@ -92,7 +92,7 @@ final class CarelessClients {
         recover();
     }
 
-    /** A million events would wait for sessions that never acknowledge. */
+    /** Two million events would wait for sessions that never acknowledge. */
     void deafWatchers() throws Exception {
         ask("PUT", "/v1/nodes" + TOP, null, "{\"parents\":true}");
         Queue<String> sessions = new ConcurrentLinkedQueue<>();
@@ -105,7 +105,7 @@ final class CarelessClients {
                     session,
                     "{\"name\":\"" + TOP + "\",\"modes\":[\"read\"],\"events\":[\"node-deleted\"]}");
         });
-        untilFull(8, n -> ask("POST", "/v1/txn", null, writes(TOP + "/f" + n + "-")));
+        untilFull(16, n -> ask("POST", "/v1/txn", null, writes(TOP + "/f" + n + "-")));
         recover();
         close(List.copyOf(sessions));
     }
@@ -118,7 +118,7 @@ final class CarelessClients {
                         .status());
         assertFalse(untilFull(16, n -> ask("POST", "/v1/txn", null, READING)));
         String session = open("{\"leaseMs\":3600000}");
-        assertTrue(untilFull(200, n -> ask("POST", "/v1/txn", session, WRITING)));
+        assertTrue(untilFull(400, n -> ask("POST", "/v1/txn", session, WRITING)));
         close(List.of(session));
         recover();
     }
@@ -127,7 +127,7 @@ final class CarelessClients {
     void services() throws Exception {
         String instance = "{\"address\":\"10.0.0.1\",\"port\":1,\"tags\":[" + joined(60_000, n -> "\"t\"") + "]}";
         assertTrue(untilFull(
-                100, n -> ask("PUT", "/v1/files/ls/test/services/web/i" + n + "?parents=true", null, instance)));
+                1_200, n -> ask("PUT", "/v1/files/ls/test/services/web/i" + n + "?parents=true", null, instance)));
         assertEquals(200, ask("GET", "/v1/services/web", null, "").status());
         assertEquals(
                 204,
@@ -147,7 +147,7 @@ final class CarelessClients {
     void replaceFiles() throws Exception {
         ask("DELETE", "/v1/nodes" + TOP + "/files?recursive=true", null, "");
         awaitRoom();
-        assertTrue(untilFull(1_000, this::writeFile));
+        assertTrue(untilFull(2_000, this::writeFile));
     }
 
     private Answer writeFile(int number) throws Exception {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus watches a real cell, with the files in {@code config}. Only times and ports differ. */
-@Tag("long")
+@Tag("programs")
 final class MonitoringTest {
     private static final Path CONFIG = Path.of("..", "config");
     private static final Duration WITHIN = Duration.ofMinutes(1);
@@ -49,8 +49,8 @@ final class MonitoringTest {
     @BeforeEach
     void start() throws Exception {
         Programs.require("prometheus", "prometheus");
-        // With a small heap, garbage is collected before the dashboard asks for it.
-        cell = new CellProcesses(directory, "-Xmx128m", "-Xmn16m");
+        // With a small young generation, garbage is collected before the dashboard asks for it.
+        cell = new CellProcesses(directory, "-Xmx256m", "-Xmn16m");
         cell.startAll();
         cell.awaitAllCaughtUp();
         Files.writeString(

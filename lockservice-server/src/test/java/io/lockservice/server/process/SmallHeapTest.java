@@ -6,38 +6,40 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes as much as a replica takes. */
-@Tag("long")
+/** Writes as much as a replica takes, with the least heap that the manual allows. */
+@Tag("slow")
 final class SmallHeapTest {
+    private static final String LEAST_HEAP = "-Xmx256m";
     private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final byte[] CONTENT = new byte[250_000];
     private static final Pattern FETCHED = Pattern.compile("(?m)^lockservice_checkpoint_fetched_total\\S* [1-9]");
 
     @Test
     void aFullReplicaServesAndStartsAgainAndSaysIfItsHeapIsTooSmall(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory, "-Xmx128m")) {
+        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP)) {
             RetryingClient client = startAlone(cell);
-            int files = 0;
-            int status = 201;
-            while (status == 201) {
-                status = ask(client, "PUT", files++, CONTENT);
-            }
-            assertEquals(507, status, cell.log(1));
+            assertEquals(507, writeUntilRefused(client, CONTENT), cell.log(1));
             assertEquals(204, ask(client, "DELETE", 0, new byte[0]));
             assertTrue(cell.log(1).contains("WARNING"), "the operator is told before");
             cell.kill(1);
         }
-        try (CellProcesses cell = new CellProcesses(directory, "-Xmx128m")) {
+        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP)) {
             assertEquals(200, ask(startAlone(cell), "GET", 1, new byte[0]));
+            assertFalse(cell.log(1).contains("start this replica with -Xmx"), cell.log(1));
             cell.kill(1);
         }
         try (CellProcesses cell = new CellProcesses(directory, "-Xmx24m")) {
@@ -47,9 +49,35 @@ final class SmallHeapTest {
         }
     }
 
+    /** The heap has no room to encode many of these files as one array. The backup causes a checkpoint, which the next start reads. */
+    @Test
+    void aReplicaThatIsFullOfLargeFilesWritesAndReadsACheckpoint(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = CellProcesses.single(
+                directory,
+                "files: {maxContentBytes: 2000000}\nhttp: {maxBodyBytes: 4000000}",
+                LEAST_HEAP,
+                "-XX:+UseG1GC",
+                "-XX:+ExitOnOutOfMemoryError")) {
+            RetryingClient client = new RetryingClient(cell, 1, () -> {});
+            assertEquals(507, writeUntilRefused(client, new byte[2_000_000]), cell.log(1));
+            HttpRequest backup =
+                    HttpRequest.newBuilder(cell.uri(1, "/v1/cell/checkpoint")).build();
+            assertEquals(
+                    200,
+                    HttpClient.newHttpClient()
+                            .send(backup, BodyHandlers.discarding())
+                            .statusCode());
+            assertLives(cell, 1);
+            cell.kill(1);
+            cell.start(1);
+            cell.awaitAnswer(1);
+            assertEquals(200, ask(client, "GET", 1, new byte[0]));
+        }
+    }
+
     @Test
     void eachKindOfDataFillsAReplicaThatThenRecovers(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError")) {
+        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP, "-XX:+ExitOnOutOfMemoryError")) {
             startAlone(cell);
             CarelessClients clients = new CarelessClients(cell, 1);
             clients.metadata();
@@ -63,9 +91,9 @@ final class SmallHeapTest {
 
     @Test
     void aFullCellSurvivesAllCarelessClientsAtOnceWhileAMemberCatchesUp(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError")) {
+        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP, "-XX:+ExitOnOutOfMemoryError")) {
             // So the others soon delete the log that the dead member lacks.
-            cell.configure("checkpoint: {logBytes: 8388608, logPercent: 0}");
+            cell.configure("checkpoint: {logBytes: 33554432, logPercent: 0}");
             cell.configure("journal: {segmentBytes: 16777216}");
             cell.startAll();
             cell.awaitAllCaughtUp();
@@ -77,8 +105,9 @@ final class SmallHeapTest {
                 clients.fill();
                 cell.awaitAllCaughtUp();
                 cell.kill(away);
+                List<Path> oldLog = List.of(newestSegment(cell, leader), newestSegment(cell, follower));
                 clients.allAtOnce(leader, follower);
-                for (int round = 0; round < 4; round++) {
+                while (oldLog.stream().anyMatch(Files::exists)) {
                     clients.replaceFiles();
                 }
                 comeBack(cell, away, clients);
@@ -95,6 +124,14 @@ final class SmallHeapTest {
             for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
                 assertLives(cell, id);
             }
+        }
+    }
+
+    private static Path newestSegment(CellProcesses cell, int id) throws IOException {
+        try (Stream<Path> files = Files.list(cell.data(id).resolve("journal"))) {
+            return files.filter(file -> file.getFileName().toString().matches("segment-.*\\.journal"))
+                    .max(Path::compareTo)
+                    .orElseThrow();
         }
     }
 
@@ -118,6 +155,15 @@ final class SmallHeapTest {
         cell.startAlone(1);
         cell.awaitAnswer(1);
         return new RetryingClient(cell, 1, () -> {});
+    }
+
+    /** Creates files, and returns the status of the first refusal. */
+    private static int writeUntilRefused(RetryingClient client, byte[] content) throws Exception {
+        int status = 201;
+        for (int file = 0; status == 201; file++) {
+            status = ask(client, "PUT", file, content);
+        }
+        return status;
     }
 
     private static int ask(RetryingClient client, String method, int file, byte[] content) throws Exception {

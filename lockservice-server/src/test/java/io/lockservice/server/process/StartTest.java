@@ -14,9 +14,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What operators see when a replica starts. */
-@Tag("long")
+@Tag("slow")
 final class StartTest {
     @Test
     void aNormalStartLogsInUtcAndWarnsOfNothing(@TempDir Path directory) throws Exception {
@@ -75,13 +77,18 @@ final class StartTest {
         }
     }
 
-    /** A container with 256 MB gives Java this much by default. */
-    @Test
-    void aSmallHeapIsNamed(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory, "-Xmx64m")) {
+    /** Containers with 256 and 512 MB give Java this much by default. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx64m", "-Xmx128m"})
+    void aReplicaWithASmallHeapWarnsAndServes(String heap, @TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory, heap)) {
             cell.startAlone(1);
             cell.awaitAnswer(1);
-            assertTrue(cell.log(1).contains("start this replica with -Xmx128m or more"), cell.log(1));
+            assertTrue(cell.log(1).contains("start this replica with -Xmx256m or more"), cell.log(1));
+            RetryingClient client = new RetryingClient(cell, 1, () -> {});
+            assertEquals(
+                    201,
+                    client.ask("PUT", "/v1/files/ls/test/a", null, new byte[1]).status());
         }
     }
 }

@@ -26,10 +26,12 @@ import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetACLRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that are broken or many must not harm a replica, or its other ports. */
+@Tag("zookeeper")
 class BadClientsTest {
     private static final int TIMEOUT_MS = 600_000;
     private static final int IDLE_SESSIONS = 10_000;
@@ -63,7 +65,7 @@ class BadClientsTest {
     void framesThatAreCutOrMalformedGetAReplyOrEndTheConnection() throws IOException, InterruptedException {
         SplittableRandom random = new SplittableRandom(1);
         RandomRequests requests = new RandomRequests(1);
-        try (CellProcesses server = start(64, "")) {
+        try (CellProcesses server = start(256, "")) {
             for (int i = 0; i < 3_000; i++) {
                 RandomRequests.Drawn drawn = requests.next();
                 if (drawn.request() instanceof SetACLRequest acl
@@ -101,7 +103,7 @@ class BadClientsTest {
 
     @Test
     void framesThatAreTooLongAreRefusedByTheirFirstBytes() throws IOException, InterruptedException {
-        try (CellProcesses server = start(64, "")) {
+        try (CellProcesses server = start(256, "")) {
             for (int length : new int[] {Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 2 << 20}) {
                 try (Wire first = new Wire(server.zooKeeper(1));
                         Wire later = Wire.open(server.zooKeeper(1), TIMEOUT_MS)) {
@@ -120,12 +122,12 @@ class BadClientsTest {
     @Test
     void clientsThatNeitherFinishTheirRequestsNorReadTheirRepliesFillNoHeap() throws IOException, InterruptedException {
         List<Wire> wires = new ArrayList<>();
-        try (CellProcesses server = start(64, "");
+        try (CellProcesses server = start(256, "");
                 Wire first = Wire.open(server.zooKeeper(1), TIMEOUT_MS)) {
             first.create("/large", "x".repeat(250_000), CreateMode.PERSISTENT);
             byte[] unfinished = ByteBuffer.allocate(1_000_000).putInt(1 << 20).array();
             int cutOff = 0;
-            for (int i = 0; i < 300; i++) {
+            for (int i = 0; i < 600; i++) {
                 Wire wire = Wire.open(server.zooKeeper(1), TIMEOUT_MS);
                 wires.add(wire);
                 try {
