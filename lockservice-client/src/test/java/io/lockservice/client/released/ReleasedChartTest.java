@@ -72,7 +72,7 @@ class ReleasedChartTest {
         return oneOrMany.isArray() ? oneOrMany.valueStream().toList() : List.of(oneOrMany);
     }
 
-    @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("releases")
     void eachReleasedValueChangesWhatHelmRenders(ReleasedSources release, @TempDir Path chart) throws Exception {
