@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -372,16 +373,20 @@ class TreeCommandsTest extends CommandTest {
     void anExportIsOneRevisionWhileOthersWrite() throws Exception {
         local(IntStream.range(0, 1_100).mapToObj(i -> "f" + i).toArray(String[]::new));
         local("a", "z");
-        NavigableMap<Long, Integer> steps = new ConcurrentSkipListMap<>();
-        steps.put(run(importing("--json")).json().path("revision").asLong(), 0);
+        NavigableMap<Long, Written> steps = new ConcurrentSkipListMap<>();
+        steps.put(run(importing("--json")).json().path("revision").asLong(), new Written(0, 0));
+        AtomicInteger renamesLeft = new AtomicInteger();
         AtomicBoolean isOver = new AtomicBoolean();
         LockServiceClient client = client();
         CompletableFuture<Void> writer = CompletableFuture.runAsync(
                 () -> {
-                    for (int step = 1; !isOver.get(); step++) {
+                    Written written = new Written(0, 0);
+                    while (!isOver.get()) {
+                        boolean renames = renamesLeft.getAndDecrement() > 0;
+                        written = new Written(written.steps() + 1, written.renames() + (renames ? 1 : 0));
                         Response done = TestCell.await(client.execute(
-                                Operation.post(Paths.TRANSACTIONS).json(step(step))));
-                        steps.put(done.number("Lockservice-Revision", 0), step);
+                                Operation.post(Paths.TRANSACTIONS).json(step(written, renames))));
+                        steps.put(done.number("Lockservice-Revision", 0), written);
                     }
                 },
                 task -> new Thread(task).start());
@@ -389,6 +394,8 @@ class TreeCommandsTest extends CommandTest {
         Map<Long, Map<String, String>> exports = new HashMap<>();
         try {
             while (exports.size() < 4 && !writer.isDone()) {
+                // Each rename can cost the export a round, and it gives up after 100. The other writes never pause.
+                renamesLeft.set(80);
                 exports.put(
                         run(exporting("--json", "--prune"))
                                 .succeeded()
@@ -429,29 +436,37 @@ class TreeCommandsTest extends CommandTest {
         assertEquals(LocalFiles.of(in()), LocalFiles.of(out()));
     }
 
-    /** Writes the first and the last file, and one in between, and renames another. */
-    private static JsonObject step(int step) {
+    /** How many transactions a writer has made, and how many of them have renamed a file. */
+    private record Written(int steps, int renames) {}
+
+    /** Writes the first and the last file, and one in between. May also rename another. */
+    private static JsonObject step(Written then, boolean renames) {
         JsonArray operations = new JsonArray();
-        for (String path : List.of("a", "z", "f" + step % 1_100)) {
-            operations.add(JsonObject.of("op", "write", "name", APP + "/" + path, "content", "step " + step));
+        for (String path : List.of("a", "z", "f" + then.steps() % 1_100)) {
+            operations.add(JsonObject.of("op", "write", "name", APP + "/" + path, "content", "step " + then.steps()));
         }
-        // This name is on the first page. Every other file has a ledger, so that the event of its deletion has a stat.
-        operations.add(JsonObject.of(
-                "op", step % 2 == 0 ? "write" : "create", "name", APP + "/changing" + step, "content", "step " + step));
-        if (step > 1) {
-            operations.add(JsonObject.of("op", "delete", "name", APP + "/changing" + (step - 1)));
+        if (renames) {
+            // This name is on the first page. Every other file has a ledger, so its deletion has a stat.
+            int number = then.renames();
+            String op = number % 2 == 0 ? "write" : "create";
+            operations.add(JsonObject.of("op", op, "name", APP + "/changing" + number, "content", "rename " + number));
+            if (number > 1) {
+                operations.add(JsonObject.of("op", "delete", "name", APP + "/changing" + (number - 1)));
+            }
         }
         return JsonObject.of("then", operations);
     }
 
-    private static Map<String, String> after(int steps) {
+    private static Map<String, String> after(Written written) {
         Map<String, String> files = new TreeMap<>(Map.of("a", "a", "z", "z"));
         IntStream.range(0, 1_100).forEach(i -> files.put("f" + i, "f" + i));
-        for (int step = 1; step <= steps; step++) {
-            for (String path : List.of("a", "z", "f" + step % 1_100, "changing" + step)) {
+        for (int step = 1; step <= written.steps(); step++) {
+            for (String path : List.of("a", "z", "f" + step % 1_100)) {
                 files.put(path, "step " + step);
             }
-            files.remove("changing" + (step - 1));
+        }
+        if (written.renames() > 0) {
+            files.put("changing" + written.renames(), "rename " + written.renames());
         }
         return files;
     }
