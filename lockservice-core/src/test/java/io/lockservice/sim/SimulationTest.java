@@ -11,11 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs many simulated cells. {@code -Dsim.seeds=N} sets the number of runs and {@code -Dsim.firstSeed=S} the first
@@ -43,19 +48,16 @@ class SimulationTest {
     private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void everyInvariantHoldsInEveryRun() {
         String seed = System.getProperty("sim.seed");
         if (seed != null) {
             Lives.live(Long.parseLong(seed), System.out::println);
             return;
         }
-        Marks marks = LongStream.concat(
-                        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).map(Simulation::seed),
-                        LongStream.range(FIRST_SEED, FIRST_SEED + SKIPPING_SEEDS)
-                                .map(Simulation::skippingSeed))
-                .parallel()
-                .mapToObj(this::live)
-                .collect(Marks::new, Marks::addAll, Marks::addAll);
+        Marks marks = liveOnAllCores(LongStream.concat(
+                LongStream.range(FIRST_SEED, FIRST_SEED + SKIPPING_SEEDS).map(Simulation::skippingSeed),
+                LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).map(Simulation::seed)));
         Map<String, Long> paths = new TreeMap<>(marks.counts());
         paths.keySet().removeIf(mark -> mark.startsWith(Drawn.LACKS));
         System.out.println("simulation of " + SEEDS + " seeds: " + paths);
@@ -68,6 +70,20 @@ class SimulationTest {
                             + " -Dsim.seeds=" + SEEDS + " with LONG_TESTS=1",
                     () -> everyRarePathWasTaken(marks),
                     () -> everythingWasDrawn(marks));
+        }
+    }
+
+    /** Each thread takes one seed at a time. A parallel stream would split them in advance, and leave most of them to one core. */
+    private Marks liveOnAllCores(LongStream seeds) {
+        ExecutorService cores =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+        try {
+            List<CompletableFuture<Marks>> runs = seeds.mapToObj(
+                            seed -> CompletableFuture.supplyAsync(() -> live(seed), cores))
+                    .toList();
+            return runs.stream().map(CompletableFuture::join).collect(Marks::new, Marks::addAll, Marks::addAll);
+        } finally {
+            cores.shutdownNow();
         }
     }
 
