@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Release;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -52,12 +53,18 @@ final class SmallHeapTest {
     /** The heap has no room to encode many of these files as one array. The backup causes a checkpoint, which the next start reads. */
     @Test
     void aReplicaThatIsFullOfLargeFilesWritesAndReadsACheckpoint(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = CellProcesses.single(
-                directory,
-                "files: {maxContentBytes: 2000000}\nhttp: {maxBodyBytes: 4000000}",
-                LEAST_HEAP,
-                "-XX:+UseG1GC",
-                "-XX:+ExitOnOutOfMemoryError")) {
+        try (CellProcesses cell =
+                new CellProcesses(directory, LEAST_HEAP, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError")) {
+            cell.members(1);
+            cell.configure("files: {maxContentBytes: 2000000}\nhttp: {maxBodyBytes: 4000000}");
+            // The last release founds the cell, so that the cell may go back to it with the checkpoint.
+            cell.useRelease(Release.newest());
+            cell.start(1);
+            cell.awaitLeader(0);
+            cell.kill(1);
+            cell.useCurrent();
+            cell.start(1);
+            cell.awaitAnswer(1);
             RetryingClient client = new RetryingClient(cell, 1, () -> {});
             assertEquals(507, writeUntilRefused(client, new byte[2_000_000]), cell.log(1));
             HttpRequest backup =
@@ -68,11 +75,18 @@ final class SmallHeapTest {
                             .send(backup, BodyHandlers.discarding())
                             .statusCode());
             assertLives(cell, 1);
-            cell.kill(1);
-            cell.start(1);
-            cell.awaitAnswer(1);
-            assertEquals(200, ask(client, "GET", 1, new byte[0]));
+            restartAndRead(cell, client);
+            cell.useRelease(Release.newest());
+            restartAndRead(cell, client);
         }
+    }
+
+    private static void restartAndRead(CellProcesses cell, RetryingClient client) throws Exception {
+        cell.kill(1);
+        cell.start(1);
+        cell.awaitAnswer(1);
+        assertEquals(200, ask(client, "GET", 1, new byte[0]));
+        assertFalse(cell.log(1).contains("damaged"), cell.log(1));
     }
 
     @Test
@@ -107,7 +121,8 @@ final class SmallHeapTest {
                 cell.kill(away);
                 List<Path> oldLog = List.of(newestSegment(cell, leader), newestSegment(cell, follower));
                 clients.allAtOnce(leader, follower);
-                while (oldLog.stream().anyMatch(Files::exists)) {
+                for (int round = 0; oldLog.stream().anyMatch(Files::exists); round++) {
+                    assertTrue(round < 100, "the old log stays: " + cell.log(leader) + cell.log(follower));
                     clients.replaceFiles();
                 }
                 comeBack(cell, away, clients);

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointStore {
     private static final Logger LOG = System.getLogger(CheckpointStore.class.getName());
-    private static final Pattern FILE = Pattern.compile("checkpoint-(\\d{1,19})");
+    private static final Pattern FILE = Pattern.compile("checkpoint-(\\p{Nd}{1,19})");
 
     /** Releases up to version 8 wrote the digits of the machine's locale, such as Arabic ones, and then did not find the file. */
     private static final Pattern WITH_LOCAL_DIGITS = Pattern.compile("checkpoint-([\\p{Nd}&&\\D]{19})");
