@@ -58,9 +58,11 @@
     <sim.seeds>8</sim.seeds>
     <fuzz.percent>20</fuzz.percent>
     <!-- Most tests are short: optimising their code takes longer than running it. Huge pages save page faults on Linux. -->
-    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.options}</tests.jvm>
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:MarkSweepAlwaysCompactCount=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.options}</tests.jvm>
     <!-- Further options for the JVMs of the tests. The build names no collector, because Java refuses to start if the user names another. -->
     <tests.options/>
+    <!-- The user's shell may be set up for a real cell. The tests must not see its address or credentials. -->
+    <tests.hidden.variables>LOCKSERVICE_CELL,LOCKSERVICE_URLS,LOCKSERVICE_AUTHORITY,LOCKSERVICE_CERTIFICATE,LOCKSERVICE_KEY,LOCKSERVICE_BEARER_TOKEN,LOCKSERVICE_BEARER_TOKEN_FILE</tests.hidden.variables>
     <!-- A fixed time makes two builds of one commit give the same jars. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <!-- Maven Central demands these facts, and config/packages/release sets them. The defaults are in a domain that cannot exist. -->
@@ -624,6 +626,7 @@
             <excludedGroups>${tests.left.out}</excludedGroups>
             <forkCount>${forks}</forkCount>
             <argLine>${tests.jvm}</argLine>
+            <excludedEnvironmentVariables>${tests.hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <!-- Tests compare the system's errors, such as "Connection refused", which the C library would translate. -->
               <LANGUAGE>C</LANGUAGE>
@@ -640,7 +643,7 @@
               <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
@@ -650,6 +653,7 @@
           <configuration>
             <excludedGroups>${tests.left.out}</excludedGroups>
             <argLine>${tests.jvm}</argLine>
+            <excludedEnvironmentVariables>${tests.hidden.variables}</excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>

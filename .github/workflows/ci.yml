@@ -26,6 +26,7 @@ jobs:
     # Debian 12 with Git. The tests make namespaces, mounts and control groups.
     container: &debian
       image: buildpack-deps:bookworm-scm
+      env: {LANG: C.UTF-8}
       options: --init --privileged --cgroupns=host
       volumes: [/var/lib/containers] # buildah cannot keep layers in a layer
     steps:

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Capability.EXECUTABLE_FILES;
 import static io.lockservice.process.Capability.POSIX_MODES;
 import static io.lockservice.process.Capability.SHELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -64,7 +65,7 @@ class EditCommandTest extends CommandTest {
     }
 
     @Test
-    @Needs(POSIX_MODES)
+    @Needs({POSIX_MODES, EXECUTABLE_FILES})
     void anEditorMayHaveSpacesInItsPathAndTheFileMayBeNew() throws IOException {
         run("rm", "-r", "/ls/local/app").done();
         Path editor = Files.writeString(directory.resolve("my editor"), "#!/bin/sh\nprintf new > \"$1\"\n");

@@ -36,6 +36,7 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -217,6 +218,7 @@ class OneWorldTest {
 
     /** kazoo reads one frame whenever its socket has bytes. So a TLS record must have exactly one frame, or the end of one. */
     @Test
+    @Tag("zookeeper")
     void kazooGetsEveryReplyOverTls() throws IOException, InterruptedException {
         String script = """
     import sys
