@@ -245,6 +245,8 @@
             <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
             <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
             <junit.jupiter.execution.parallel.config.fixed.parallelism>${forks}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <!-- JUnit would start another test, with its cell, whenever one waits. -->
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${forks}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -185,7 +185,8 @@ class LockctlJarIT extends CellTest {
                 "LONG=" + "x".repeat(120_000));
         List<String> command = new ArrayList<>(List.of("env", "-i"));
         command.addAll(variables);
-        command.addAll(List.of(script.toString(), "--cell", cell.urls()[0], "--timeout", "60"));
+        // Linux may refuse to run the copy itself: a process that another test is starting can still have it open.
+        command.addAll(List.of("/bin/sh", script.toString(), "--cell", cell.urls()[0], "--timeout", "60"));
         command.addAll(List.of("lock", "/ls/local/l", "--", "env", "-0"));
         assertEquals(variables, usersVariables(entries(start(command))));
     }
