@@ -14,7 +14,9 @@ output = threading.Lock()
 
 def say(line: str) -> None:
     with output:
-        print(line, flush=True)
+        # One write, because an unbuffered print lets the client's log come before the line break.
+        sys.stdout.write(line + "\n")
+        sys.stdout.flush()
 
 
 class Commands:
