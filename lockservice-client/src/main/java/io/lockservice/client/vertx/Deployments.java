@@ -60,11 +60,9 @@ final class Deployments implements Candidate {
     public void elected(Leadership leadership) throws Exception {
         Deployment begun = new Deployment(leadership);
         current = begun;
-        Promise<String> deployed = Promise.promise();
-        begun.id = deployed.future();
         // Deploy on the candidacy's context. The new verticle is then a child of the candidacy's own verticle, which
         // Vert.x undeploys after its children.
-        context.runOnContext(here -> deploy(begun).onComplete(deployed));
+        context.runOnContext(here -> deploy(begun));
         // An interrupt means that the leadership has ended. revoked() then undeploys what is being deployed.
         try {
             Await.result(begun.id);
@@ -73,9 +71,24 @@ final class Deployments implements Candidate {
         }
     }
 
-    private Future<String> deploy(Deployment begun) {
-        return UserCode.future(() ->
-                context.owner().deployVerticle(() -> begun.watched(verticle.apply(begun.leadership)), begun.options()));
+    private void deploy(Deployment begun) {
+        if (begun.id.isComplete()) {
+            return;
+        }
+        UserCode.future(() -> context.owner()
+                        .deployVerticle(() -> begun.watched(verticle.apply(begun.leadership)), begun.options()))
+                .onComplete(begun.outcome::tryComplete, begun.outcome::tryFail);
+    }
+
+    /**
+     * Fails a deployment that is under way. Call this on the candidacy's context when its verticle is undeployed. With assertions enabled,
+     * Vert.x never reports the result of a deployment that succeeds just while it is closed.
+     */
+    void abandonDeployment() {
+        Deployment now = current;
+        if (now != null) {
+            now.outcome.tryFail("the candidacy has ended");
+        }
     }
 
     @Override
@@ -114,7 +127,8 @@ final class Deployments implements Candidate {
         private final List<Watched> instances = new CopyOnWriteArrayList<>();
         private final Promise<Void> over = Promise.promise();
         private final AtomicBoolean gone = new AtomicBoolean();
-        private volatile Future<String> id = Future.failedFuture("not begun");
+        private final Promise<String> outcome = Promise.promise();
+        private final Future<String> id = outcome.future();
         private volatile boolean ending;
 
         Deployment(Leadership leadership) {
@@ -210,14 +224,18 @@ final class Deployments implements Candidate {
 
         @Override
         public Future<?> undeploy(Context here) {
-            synchronized (this) {
-                stopping = true;
-            }
             deployment.undeploying();
             return stop(here);
         }
 
+        /** Stops the instance once. A Vert.x that is closed during the deployment may undeploy it twice. */
         private Future<?> stop(Context here) {
+            synchronized (this) {
+                if (stopping) {
+                    return stopped.future();
+                }
+                stopping = true;
+            }
             return called(() -> inner.undeploy(here)).onComplete((done, failure) -> {
                 if (failure != null) {
                     LOG.log(

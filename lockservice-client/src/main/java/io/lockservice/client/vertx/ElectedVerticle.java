@@ -132,6 +132,7 @@ public final class ElectedVerticle {
      * which may be unreachable or whose client may be closed.
      */
     private Future<Void> end(Vertx closing) {
+        deployments.abandonDeployment();
         Promise<Void> ended = Promise.promise();
         long timer =
                 closing.setTimer(GOODBYE_MS, late -> deployments.idle().onComplete(stopped -> ended.tryComplete()));

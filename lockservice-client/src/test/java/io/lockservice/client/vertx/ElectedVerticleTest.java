@@ -163,6 +163,35 @@ class ElectedVerticleTest {
         assertEquals("b started", next());
     }
 
+    /** Vert.x has no hook for that moment, so the rounds end the start at slightly different times. */
+    @Test
+    void closingVertxJustAsTheVerticleStartsStopsItOnce() throws Exception {
+        LockServiceClient client = cell.client(node);
+        for (int round = 0; round < 200; round++) {
+            long busyNanos = round * 1_000L;
+            Vertx vertx = instance();
+            Deployable verticle = new AbstractVerticle() {
+                @Override
+                public void start() {
+                    happened.add("started");
+                    for (long since = System.nanoTime(); System.nanoTime() - since < busyNanos; ) {
+                        Thread.onSpinWait();
+                    }
+                }
+
+                @Override
+                public void stop() {
+                    happened.add("stopped");
+                }
+            };
+            candidate(vertx, client, "a", leadership -> verticle, new DeploymentOptions());
+            assertEquals("started", next());
+            LockServiceCell.await(vertx.close());
+            assertEquals(List.of("stopped"), List.copyOf(happened), "round " + round);
+            happened.clear();
+        }
+    }
+
     @Test
     void closingTheVertxThatTheClientRunsOnHandsOverWithTheLease() throws Exception {
         Vertx vertx = instance();
