@@ -10,6 +10,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
@@ -462,7 +463,8 @@ public final class Replica {
                         state.pastVersions().size(),
                         state.pastVersions().heapBytes()),
                 rooms.own(),
-                lastLocks);
+                lastLocks,
+                CellId.NONE);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.cell.history.History;
 import io.lockservice.log.DiskSpace;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.List;
  * @param heap the size of the state on its heap
  * @param disk how much space its disk has
  * @param locks the worst of the locks, when it last looked at the cell
+ * @param cellId the id of its cell, as far as it knows one
  */
 public record ReplicaStatus(
         String role,
@@ -35,7 +37,8 @@ public record ReplicaStatus(
         Duties duties,
         Heap heap,
         DiskSpace disk,
-        Locks locks) {
+        Locks locks,
+        CellId cellId) {
     /**
      * The worst of the locks. A hold that this replica has from a checkpoint counts from then, so an age can be too low.
      *
@@ -107,7 +110,8 @@ public record ReplicaStatus(
                 Duties.NONE,
                 Heap.UNLIMITED,
                 DiskSpace.ENOUGH,
-                Locks.NONE);
+                Locks.NONE,
+                CellId.NONE);
     }
 
     /** Whether its disk is full or nearly full. */

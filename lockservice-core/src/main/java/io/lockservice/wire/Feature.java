@@ -111,7 +111,10 @@ public enum Feature {
     LARGE_ZNODES(8, Feature.NO_RULES, Start.AFTER_FINISH),
 
     /** Files keep their earlier versions. */
-    HISTORY(8, Feature.NO_RULES, Start.AFTER_FINISH);
+    HISTORY(8, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /** The cell has an id, which replicas send with their messages. */
+    CELL_IDS(9);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused
