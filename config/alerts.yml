@@ -37,6 +37,15 @@ groups:
           summary: 'The replica at {{ $labels.instance }} does not answer'
           runbook_url: docs/running/troubleshooting.md#a-replica-or-the-leader-dies
 
+      - alert: LockserviceStranger
+        expr: max by (job, cell, peer, peer_cell_id, address) (lockservice_bus_stranger_heard) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A stranger at {{ $labels.address }} with the cell id {{ $labels.peer_cell_id }} calls itself replica {{ $labels.peer }} of
+            cell {{ $labels.cell }}
+          runbook_url: docs/running/cell-id.md#a-stranger
+
       - alert: LockserviceCutOff
         # The leader does not hear from a replica that Prometheus can reach.
         expr: |

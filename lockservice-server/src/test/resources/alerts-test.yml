@@ -101,6 +101,17 @@ tests:
           - {labels: '{alertname="LockserviceCutOff", replica="3"}', value: 1}
           - {labels: '{alertname="LockserviceNotReady", replica="3"}', value: 1}
 
+  - name: two replicas hear one of another cell
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_bus_stranger_heard{cell="a",replica="2",peer="1",peer_cell_id="9f",address="staging:7401"}', values: 1x12}
+      - {series: 'lockservice_bus_stranger_heard{cell="a",replica="3",peer="1",peer_cell_id="9f",address="staging:7401"}', values: 1x12}
+    promql_expr_test:
+      - expr: count by (alertname, peer_cell_id, address) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="LockserviceStranger", peer_cell_id="9f", address="staging:7401"}', value: 1}
+
   - name: a wiped replica copies the state
     interval: 10s
     input_series:

@@ -1,11 +1,14 @@
 package io.lockservice.bootstrap;
 
+import io.lockservice.log.Configuration;
+import io.lockservice.wire.Hash64;
+import io.lockservice.wire.WireWriter;
 import java.util.HexFormat;
 
 /**
  * The identity of a cell. Each bootstrap and each restore makes a new one, so it tells cells of the same name apart.
  *
- * @param bits 64 random bits
+ * @param bits what replicas send each other
  */
 public record CellId(long bits) {
     /** The replica knows no id: it is empty, or its cell has not yet reached a version with ids. */
@@ -13,6 +16,14 @@ public record CellId(long bits) {
 
     /** The replica has a restored backup, and waits for the cell that will continue from it. */
     public static final CellId RESTORED = new CellId(1);
+
+    /** A new id for the cell of these members. The incarnations of their data are random, so no other cell gets the same one. */
+    public static CellId of(Configuration members) {
+        WireWriter out = new WireWriter();
+        members.members().forEach(each -> out.fixed64(each.incarnation()));
+        // The highest bit keeps the id apart from the two constants.
+        return new CellId(Hash64.fnv1a(out.toBytes()) | Long.MIN_VALUE);
+    }
 
     /** Whether this is the id of a cell. */
     public boolean isKnown() {

@@ -14,8 +14,7 @@ import java.util.List;
  * No cell counts at such a rate for long, so this number is higher than any that was issued before. That is true for
  * every backup, and even if it was restored before: a millisecond later the number is higher again.
  *
- * <p>The slot increases too. If a replica of the old cell is started by mistake, with its old data, it is far behind
- * and fetches this checkpoint. Otherwise it could replace the new log with its own.
+ * <p>The slot increases too. So a replica of the old cell cannot replace the new log with its own, even in a version without cell ids.
  *
  * <p>All sessions end. Since the backup a client may have released one lock and acquired another with the same session.
  * If the session continued, it would hold the first lock and not the second, on which the client relies. As the session

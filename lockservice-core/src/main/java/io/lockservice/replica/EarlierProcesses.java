@@ -1,5 +1,7 @@
 package io.lockservice.replica;
 
+import io.lockservice.bootstrap.CellId;
+
 /**
  * What a new process must know about earlier processes of the same replica. They may have had different settings.
  *
@@ -9,10 +11,12 @@ package io.lockservice.replica;
  * @param hadOtherData whether this replica was in a cell before. Then it takes no part in bootstrapping another one
  * @param followsFirstVersion whether version 1 ran here before this version did. That matters until the cell has recorded its
  *     level
+ * @param cellId the id of the cell, if they have stored one
  */
-public record EarlierProcesses(long leaseMs, int maxContentBytes, boolean hadOtherData, boolean followsFirstVersion) {
-    /** For a replica that was not upgraded from version 1. */
+public record EarlierProcesses(
+        long leaseMs, int maxContentBytes, boolean hadOtherData, boolean followsFirstVersion, CellId cellId) {
+    /** For a replica that was not upgraded from version 1, and knows no id. */
     public EarlierProcesses(long leaseMs, int maxContentBytes, boolean hadOtherData) {
-        this(leaseMs, maxContentBytes, hadOtherData, false);
+        this(leaseMs, maxContentBytes, hadOtherData, false, CellId.NONE);
     }
 }

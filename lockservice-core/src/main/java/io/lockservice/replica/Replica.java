@@ -10,7 +10,6 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
@@ -87,6 +86,7 @@ public final class Replica {
     private final FullHeaps heaps;
     private final Versions versions;
     private final VersionDuties levels;
+    private final CellIdentity identity;
     private final Pace pace;
     private CallObserver observer = CallObserver.NONE;
     private long nowNanos;
@@ -150,6 +150,7 @@ public final class Replica {
         heaps = new FullHeaps(self, paxos, state::firmHeapBytes, new HeapReports());
         versions = new Versions(self, settings.dataIncarnation(), settings.version());
         levels = new VersionDuties(settings, state, paxos, versions, this::administered);
+        identity = new CellIdentity(settings, recovered.backup() != null, paxos, state::level);
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
         administration = new Administration(self, paxos, this::administered);
         bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
@@ -171,6 +172,7 @@ public final class Replica {
         });
         paxos.recoverLeases(settings.earlier().leaseMs());
         paxos.start(nowNanos);
+        identity.loaded();
         lastSeen = describeCell();
         isRecovered = true;
     }
@@ -193,6 +195,7 @@ public final class Replica {
         nowNanos = nanos;
         outbox.at(nanos);
         elapsed.at(nanos);
+        identity.listened(Math.min(pauseNanos, STALL_NANOS));
         calls.at(nanos, isLate ? pauseNanos : 0);
         if (pauseNanos >= STALL_NANOS) {
             term.stalled(pauseNanos);
@@ -339,6 +342,7 @@ public final class Replica {
                 happened.clear();
                 outbox.add(new Effect.Happened(List.of(), true));
                 digests.installed();
+                identity.loaded();
             }
         } else if (input instanceof Input.OfCheckpoints ofCheckpoints) {
             if (input instanceof Input.TransferFailed) {
@@ -412,6 +416,10 @@ public final class Replica {
             elapsed.note(command, applied, state);
             digests.applied(command);
             levels.applied(command);
+            // The journal may begin after the slot at which the others have made the id.
+            if (isRecovered && command instanceof Command.RaiseLevel) {
+                identity.levelRecorded();
+            }
             if (command instanceof Command.Client write) {
                 checkpoints.applied(write);
                 if (write.call().request() instanceof Request.Transaction all && all.turn() != null) {
@@ -443,6 +451,11 @@ public final class Replica {
         return settings.replicaId();
     }
 
+    /** Decides which messages may become inputs. */
+    public CellIdentity identity() {
+        return identity;
+    }
+
     /** The status of this replica, for health checks and operators. */
     public ReplicaStatus status() {
         String obstacle = obstacle();
@@ -464,7 +477,7 @@ public final class Replica {
                         state.pastVersions().heapBytes()),
                 rooms.own(),
                 lastLocks,
-                CellId.NONE);
+                identity.id());
     }
 
     /**

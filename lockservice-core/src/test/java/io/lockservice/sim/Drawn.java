@@ -98,6 +98,10 @@ final class Drawn implements Observer, ChosenLog.Reader {
 
     @Override
     public void sent(Host host, int to, Message message) {
+        use(
+                Feature.CELL_IDS,
+                host.subject() instanceof ProductionReplica running
+                        && running.cellId().isKnown());
         use(Feature.REPORTS, message instanceof Message.StateDigest);
         use(
                 Feature.ADDRESSES,

@@ -1,6 +1,7 @@
 package io.lockservice.sim;
 
 import io.lockservice.wire.Version;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -12,16 +13,17 @@ import java.util.SplittableRandom;
  * @param owners the number of clients that depend on the features of later versions, and on who they are
  */
 record Guards(int firstVersion, boolean smallQuotas, boolean smallHeaps, int owners) {
-    /** The version of the last release. */
-    static final int PREVIOUS = 6;
+    /** The last release that wrote no level. */
+    static final int BEFORE_LEVELS = 6;
 
-    /** For seeds that were recorded with the last release. Its leaders write no level, so these seeds keep their runs. */
-    static final Guards NONE = new Guards(PREVIOUS, false, false, 0);
+    /** For seeds that were recorded with that release, and keep their runs. */
+    static final Guards NONE = new Guards(BEFORE_LEVELS, false, false, 0);
 
-    static Guards draw(SplittableRandom random) {
-        int[] versions = {Version.FIRST, PREVIOUS, Version.CURRENT, Version.CURRENT};
+    /** Half of the cells begin with one of {@code releases}. */
+    static Guards draw(SplittableRandom random, List<Integer> releases) {
+        int release = random.nextInt(2 * releases.size());
         return new Guards(
-                versions[random.nextInt(versions.length)],
+                release < releases.size() ? releases.get(release) : Version.CURRENT,
                 random.nextInt(3) == 0,
                 random.nextInt(5) == 0,
                 random.nextInt(3));

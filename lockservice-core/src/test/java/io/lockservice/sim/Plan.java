@@ -32,6 +32,7 @@ import io.lockservice.sim.cluster.Weather;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -185,11 +186,11 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
     }
 
     /** The same plan with {@link Guards}, and the faults that go with them. */
-    Plan guarded(SplittableRandom random) {
+    Plan guarded(SplittableRandom random, List<Integer> releases) {
         if (isForgetful()) {
             return new Plan(conditions, crowd, faults, calmMs, safetyMs, new Guards(Version.CURRENT, false, false, 0));
         }
-        Guards drawn = Guards.draw(random);
+        Guards drawn = Guards.draw(random, releases);
         Set<Fault> more = EnumSet.noneOf(Fault.class);
         more.addAll(faults);
         draw(EnumSet.of(Fault.RESTART_WITHOUT_ONE, Fault.LATE_LEADER), random, more);
@@ -250,7 +251,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         boolean hasNewDisks = faults.contains(Fault.WIPE)
                 || faults.contains(Fault.ASKED_TOO_SOON)
                 || faults.contains(Fault.RECONFIGURE);
-        return Math.max(guards.firstVersion(), hasNewDisks ? Guards.PREVIOUS : Feature.OWNERS.version());
+        return Math.max(guards.firstVersion(), hasNewDisks ? Guards.BEFORE_LEVELS : Feature.OWNERS.version());
     }
 
     /**

@@ -14,6 +14,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.sim.client.Clients;
+import io.lockservice.sim.cluster.Checkpoints;
 import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Conditions;
 import io.lockservice.sim.cluster.Host;
@@ -29,6 +30,7 @@ import io.lockservice.sim.invariant.VersionKept;
 import io.lockservice.sim.invariant.Violation;
 import io.lockservice.sim.linearizability.Linearizability;
 import io.lockservice.sim.linearizability.Undecided;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -77,6 +79,17 @@ public final class Simulation {
     /** After this seed, a replica that lags may {@linkplain Plan#skippingLog skip the log}. */
     private static final long FIRST_SKIPPING = 9_000_000;
 
+    /**
+     * After this seed, cells begin with each of the {@link #RELEASES}, and some runs end beside a {@link SecondCell}. From here on, every
+     * second million of seeds skips the log.
+     */
+    private static final long FIRST_RESTORING = 10_000_000;
+
+    private static final long MILLION = 1_000_000;
+
+    /** The released versions. */
+    static final List<Integer> RELEASES = List.of(1, 6, 7, 8);
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -95,10 +108,12 @@ public final class Simulation {
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
-        Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
+        List<Integer> releases = Math.abs(seed) > FIRST_RESTORING ? RELEASES : RELEASES.subList(0, 2);
+        Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan, releases) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
-        plan = Math.abs(seed) > FIRST_SKIPPING ? brief.skippingLog(forPlan, Math.abs(seed) % 4 >= 2) : brief;
+        boolean skips = Math.abs(seed) > FIRST_SKIPPING && Math.abs(seed) / MILLION % 2 == 1;
+        plan = skips ? brief.skippingLog(forPlan, Math.abs(seed) % 4 >= 2) : brief;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -165,13 +180,13 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_RANDOM + number;
+        long seed = FIRST_RESTORING + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
     /** The same for the runs in which replicas return late and {@linkplain Plan#skippingLog skip the log}. */
     public static long skippingSeed(long number) {
-        long seed = FIRST_SKIPPING + number;
+        long seed = FIRST_RESTORING + MILLION + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
@@ -201,6 +216,7 @@ public final class Simulation {
         clients.start();
         nemesis.start();
         cluster.run(plan.safetyMs());
+        Checkpoints.File backup = cluster.host(1).disk().checkpoints().newest();
         nemesis.stop();
         clients.calm();
         if (plan.conditions().spares() > 0 || plan.faults().contains(Plan.Fault.WIPE)) {
@@ -217,6 +233,10 @@ public final class Simulation {
         fallSilent();
         converge();
         explain();
+        if (Math.abs(seed) > FIRST_RESTORING && Math.abs(seed) % 5 < 2) {
+            new SecondCell(cluster, new SplittableRandom(~seed), marks).live(backup);
+        }
+        marks.hit("began with version " + plan.guards().firstVersion());
         used.finish();
         marks.add("calls", clients.calls());
         marks.add("operations", clients.files().operations() + clients.locks().operations());
@@ -313,7 +333,7 @@ public final class Simulation {
                 .orElse(0);
     }
 
-    /** Checks that all members have applied the same slots and agree on the leader. */
+    /** Checks that all members have applied the same slots and agree on the leader and the id of the cell. */
     private void converge() {
         boolean fetching = cluster.hosts().stream()
                 .anyMatch(host -> host.disk().checkpoints().isFetching());
@@ -325,6 +345,7 @@ public final class Simulation {
                 ReplicaStatus status = cluster.status(host.id());
                 return status.ready()
                         && status.leader() == first.leader()
+                        && status.cellId().equals(first.cellId())
                         && status.appliedSlot() == first.appliedSlot()
                         && cluster.up(host.id()).digest() == digest;
             });

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.mutant.Lives;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +76,17 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void cellsBeginWithEveryReleasedVersion() throws IOException {
+        List<Integer> released = Files.readAllLines(Path.of("../config/releases.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> Integer.valueOf(line.substring(0, line.indexOf(' '))))
+                .distinct()
+                .toList();
+
+        assertEquals(released, Simulation.RELEASES);
+    }
+
     /** Each thread takes one seed at a time. A parallel stream would split them in advance, and leave most of them to one core. */
     private Marks liveOnAllCores(LongStream seeds) {
         ExecutorService cores =
@@ -133,6 +147,9 @@ class SimulationTest {
                 .map(with ->
                         () -> assertTrue(marks.of(with) * 10 >= SEEDS, "there were " + marks.of(with) + " " + with)));
         assertTrue(marks.of("history undecided") * 500 <= SEEDS, "too many histories are undecided");
+        assertAll(Simulation.RELEASES.stream()
+                .map(version -> "began with version " + version)
+                .map(path -> () -> assertTrue(marks.of(path) >= 10, marks.of(path) + " cells " + path)));
         // Only the few runs that skip the log can take these.
         assertAll(Stream.of(
                         "log skipped",
@@ -142,6 +159,8 @@ class SimulationTest {
                         "checkpoint at a stop")
                 .map(path -> () -> assertTrue(marks.of(path) > 0, path + " was never taken")));
         assertAll(Stream.of(
+                        "backup restored",
+                        "two cells heard each other",
                         "restarts",
                         "crashes",
                         "checkpoint taken",

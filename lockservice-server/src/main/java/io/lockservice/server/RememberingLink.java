@@ -1,17 +1,21 @@
 package io.lockservice.server;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.Message;
 import io.lockservice.server.bus.ReplicaBus;
 import io.lockservice.server.driver.PeerLink;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataDirectoryException;
+import io.lockservice.server.storage.StoredCellId;
+import io.lockservice.text.FileFailure;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executors;
 
 /**
- * Stores the members of the cell on disk whenever they change. If the data of this replica is damaged at its next
+ * Stores the members and the id of the cell on disk whenever they change. If the data of this replica is damaged at its next
  * start, it must know whether other replicas have the same data, and their addresses.
  */
 record RememberingLink(ReplicaBus bus, DataDirectory directory) implements PeerLink {
@@ -34,6 +38,28 @@ record RememberingLink(ReplicaBus bus, DataDirectory directory) implements PeerL
             directory.remember(configuration);
         } catch (DataDirectoryException unwritten) {
             LOG.log(Level.WARNING, "could not store the members of the cell: {0}", unwritten.getMessage());
+        }
+    }
+
+    @Override
+    public void cellId(CellId id) {
+        bus.cellId(id);
+        if (id.isKnown()) {
+            LOG.log(
+                    Level.INFO,
+                    "replica {0}: the id of the cell is {1}",
+                    directory.identity().replicaId(),
+                    id);
+            bus.vertx().executeBlocking(Executors.callable(() -> store(id)));
+        }
+    }
+
+    /** Blocks. A failure is only logged, because the next process gets the id from the other members. */
+    private void store(CellId id) {
+        try {
+            StoredCellId.write(directory.path(), id);
+        } catch (IOException unwritten) {
+            LOG.log(Level.WARNING, "could not store the id of the cell: {0}", FileFailure.reason(unwritten));
         }
     }
 

@@ -6,6 +6,7 @@ import static io.lockservice.settings.Setting.DISK_LOW_BYTES;
 import static io.lockservice.settings.Setting.DISK_RESERVE_BYTES;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Replica;
@@ -67,6 +68,7 @@ record ReplicaParts(
     /**
      * Opens everything in the data directory. Blocks. Throws an exception if data is damaged and cannot be repaired.
      *
+     * @param cellId the id of the cell, if the replica has stored one
      * @param peers sends the messages of the replica
      */
     static ReplicaParts recover(
@@ -74,6 +76,7 @@ record ReplicaParts(
             CellConfig.Member member,
             boolean joins,
             DataDirectory directory,
+            CellId cellId,
             ReplicaBus bus,
             PeerLink peers,
             Consumer<Throwable> onFailure)
@@ -94,7 +97,8 @@ record ReplicaParts(
                                 leases.longestMs(),
                                 directory.firstMaxContentBytes(maxContentBytes),
                                 data.wasInCell(),
-                                directory.followsFirstVersion())),
+                                directory.followsFirstVersion(),
+                                cellId)),
                 new RecoveredCheckpoints(recovered.kept(), recovered.newest(), data.backup()),
                 journal::replay,
                 // The leases that earlier processes granted run out while the data is read.

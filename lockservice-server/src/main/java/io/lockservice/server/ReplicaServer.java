@@ -1,5 +1,6 @@
 package io.lockservice.server;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Limit;
@@ -25,6 +26,7 @@ import io.lockservice.server.security.Exposure;
 import io.lockservice.server.security.HostNames;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
+import io.lockservice.server.storage.StoredCellId;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.zookeeper.ZooKeeperPort;
 import io.lockservice.server.zookeeper.auth.LoginRules;
@@ -170,13 +172,14 @@ public final class ReplicaServer {
             CellConfig config = listed.with(directory.members()).with(member);
             LoginRules logins = new LoginRules(config.zooKeeperLogins(), member);
             Authenticator callers = Authenticator.of(config).alsoRefreshing(logins.files());
+            CellId cellId = StoredCellId.read(directory.path());
             new MajorityStateFetch(config, directory)
-                    .takeOverIfNeeded(new TemporaryReplica(config, member, directory.incarnation()));
+                    .takeOverIfNeeded(new TemporaryReplica(config, member, cellId, directory.incarnation()));
             ReplicaBus bus = Waiting.on(ReplicaBus.open(
                     config, member.id(), new Incarnation(directory.incarnation(), directory.dataIncarnation())));
             undo.later(() -> Waiting.briefly(bus.close()));
             RememberingLink peers = new RememberingLink(bus, directory);
-            ReplicaParts parts = ReplicaParts.recover(config, member, joins, directory, bus, peers, onFailure);
+            ReplicaParts parts = ReplicaParts.recover(config, member, joins, directory, cellId, bus, peers, onFailure);
             undo.later(parts::closeStorage);
             peers.remember(parts.driver().configuration());
             undo.later(() -> stopDriver(parts, bus));
@@ -238,7 +241,7 @@ public final class ReplicaServer {
 
     /** Runs on the replica's event loop. */
     private static Future<Void> run(ReplicaParts parts, ReplicaBus bus, HealthChecks checks) {
-        bus.receiver((from, dataIncarnation, version, messages) -> {
+        bus.receiver(parts.driver()::judge, (from, dataIncarnation, version, messages) -> {
             parts.driver().received(from, dataIncarnation, version, messages);
             checks.received(from, messages);
         });

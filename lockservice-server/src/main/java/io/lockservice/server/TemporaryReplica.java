@@ -3,6 +3,7 @@ package io.lockservice.server;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
@@ -36,7 +37,7 @@ import java.util.concurrent.TimeoutException;
  *
  * @param incarnation that of this process
  */
-record TemporaryReplica(CellConfig config, CellConfig.Member member, long incarnation)
+record TemporaryReplica(CellConfig config, CellConfig.Member member, CellId cellId, long incarnation)
         implements MajorityStateFetch.Source {
     /**
      * Give up if there is no progress for this many leases. The other replicas are then unavailable, or are waiting
@@ -73,6 +74,11 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, long incarn
         }
 
         @Override
+        public void cellId(CellId id) {
+            peers.cellId(id);
+        }
+
+        @Override
         public void flush() {
             peers.flush();
         }
@@ -86,7 +92,7 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, long incarn
             undo.later(() -> Waiting.briefly(bus.close()));
             CompletableFuture<Throwable> failure = new CompletableFuture<>();
             ReplicaParts parts =
-                    ReplicaParts.recover(config, member, true, data, bus, new Asking(bus), failure::complete);
+                    ReplicaParts.recover(config, member, true, data, cellId, bus, new Asking(bus), failure::complete);
             undo.later(parts::closeStorage);
             undo.later(() -> Waiting.onLoop(bus.context(), () -> {
                 parts.driver().halt();
@@ -94,7 +100,7 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, long incarn
             }));
             Answers answers = new Answers();
             Waiting.onLoop(bus.context(), () -> {
-                bus.receiver((from, sender, version, messages) -> {
+                bus.receiver(parts.driver()::judge, (from, sender, version, messages) -> {
                     messages.forEach(answers::heard);
                     parts.driver().received(from, sender, version, messages);
                 });

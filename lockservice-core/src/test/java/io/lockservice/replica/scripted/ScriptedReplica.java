@@ -12,6 +12,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.log.Configuration;
@@ -119,7 +120,7 @@ public final class ScriptedReplica {
                         100L * id + incarnation,
                         settings)
                 .after(new EarlierProcesses(
-                        Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, followsFirstVersion))
+                        Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, followsFirstVersion, CellId.NONE))
                 .running(version);
         grantedLeaseMs = leaseMs;
         replica = new Replica(own, disk.open(maxContentBytes), disk::replay, nanos);

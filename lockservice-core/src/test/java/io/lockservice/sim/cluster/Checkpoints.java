@@ -1,12 +1,15 @@
 package io.lockservice.sim.cluster;
 
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
+import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
+import io.lockservice.log.Configuration;
 import io.lockservice.sim.invariant.Violation;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireReader;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -39,7 +43,7 @@ public final class Checkpoints {
     private static final int ONE_TRANSFER_FAILS_IN = 2;
 
     /** A complete checkpoint. */
-    record File(Chunk whole) {
+    public record File(Chunk whole) {
         CheckpointName name() {
             return whole.name();
         }
@@ -59,6 +63,11 @@ public final class Checkpoints {
     private final TreeSet<Long> regular = new TreeSet<>();
 
     private @Nullable CheckpointName fetching;
+
+    /** A restored backup from which the cell has not begun yet. */
+    private @Nullable RestoredBackup heldBack;
+
+    private byte[] heldBackBytes = {};
     private byte[] fetched = {};
     private long installedSlot;
     private long process;
@@ -127,13 +136,10 @@ public final class Checkpoints {
                 refused.run();
                 return;
             }
-            WireWriter out = new WireWriter(1 << 10);
-            CheckpointCodec.write(
-                    cell, checkpoint, (key, value) -> out.bytes(key).bytes(value));
-            byte[] bytes = out.toBytes();
+            File file = write(cell, checkpoint);
+            CheckpointName name = file.name();
             taken++;
-            CheckpointName name = new CheckpointName(checkpoint.slot(), bytes.length, Hash64.fnv1a(bytes));
-            add(new File(new Chunk(name, 0, bytes)), kept);
+            add(file, kept);
             if (kept.count() == KeptCheckpoints.TWO.count()) {
                 regular.add(name.slot());
             }
@@ -141,7 +147,42 @@ public final class Checkpoints {
         });
     }
 
+    /** Encodes a checkpoint and proves it, as the server does. */
+    private static File write(String cell, Checkpoint checkpoint) {
+        WireWriter out = new WireWriter(1 << 10);
+        CheckpointCodec.write(cell, checkpoint, (key, value) -> out.bytes(key).bytes(value));
+        byte[] bytes = out.toBytes();
+        File file =
+                new File(new Chunk(new CheckpointName(checkpoint.slot(), bytes.length, Hash64.fnv1a(bytes)), 0, bytes));
+        CheckpointCodec.prove(cell, records(file));
+        return file;
+    }
+
+    /** Does what the command {@code restore} does. Several members must first agree on a backup. */
+    void restore(File backup, String cell, Configuration members, long unixMs) {
+        RestoredCheckpoint saved = CheckpointCodec.read(cell, Integer.MAX_VALUE, records(backup));
+        long revision = saved.state().revision();
+        File file = write(cell, StateFromBackup.of(saved, members, unixMs).checkpoint());
+        if (members.members().size() == 1) {
+            add(file, KeptCheckpoints.TWO);
+        } else {
+            heldBack = new RestoredBackup(file.name(), revision);
+            heldBackBytes = file.bytes();
+        }
+    }
+
+    @Nullable
+    RestoredBackup heldBack() {
+        return heldBack;
+    }
+
+    /** The newest checkpoint, which is also a backup. */
+    public @Nullable File newest() {
+        return files.isEmpty() ? null : files.get(files.size() - 1);
+    }
+
     private void add(File file, KeptCheckpoints kept) {
+        heldBack = null;
         files.removeIf(each -> each.name().slot() == kept.replacedSlot());
         files.removeIf(each -> each.name().slot() == file.name().slot());
         files.add(file);
@@ -197,6 +238,10 @@ public final class Checkpoints {
     /** Turns a completely fetched checkpoint into one of this replica's own. */
     void install(CheckpointName name, String cell, int maxContentBytes, Consumer<RestoredCheckpoint> done) {
         later(SLOWEST_NANOS, () -> {
+            if (heldBack != null && heldBack.name().equals(name)) {
+                fetching = name;
+                fetched = heldBackBytes;
+            }
             File file = new File(new Chunk(name, 0, fetched));
             Violation.unless(
                     name.equals(fetching)
@@ -230,7 +275,7 @@ public final class Checkpoints {
     }
 
     /** The slot of the newest checkpoint, or 0 if there is none. */
-    long newestSlot() {
+    public long newestSlot() {
         return files.isEmpty() ? 0 : files.get(files.size() - 1).name().slot();
     }
 
@@ -245,20 +290,25 @@ public final class Checkpoints {
     }
 
     /** Decodes {@code files} with the production code. */
-    static RecoveredCheckpoints read(List<File> files, String cell, int maxContentBytes) {
+    static RecoveredCheckpoints read(
+            List<File> files, @Nullable RestoredBackup backup, String cell, int maxContentBytes) {
         if (files.isEmpty()) {
-            return RecoveredCheckpoints.NONE;
+            return new RecoveredCheckpoints(List.of(), null, backup);
         }
         return new RecoveredCheckpoints(
                 files.stream().map(File::name).toList(), read(files.get(files.size() - 1), cell, maxContentBytes));
     }
 
     private static RestoredCheckpoint read(File file, String cell, int maxContentBytes) {
+        return CheckpointCodec.readProved(cell, maxContentBytes, records(file));
+    }
+
+    private static Iterator<Map.Entry<byte[], byte[]>> records(File file) {
         List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
         WireReader in = new WireReader(file.bytes());
         while (in.remaining() > 0) {
             records.add(Map.entry(in.bytes(), in.bytes()));
         }
-        return CheckpointCodec.read(cell, maxContentBytes, records.iterator());
+        return records.iterator();
     }
 }

@@ -15,6 +15,7 @@ import io.lockservice.log.Configurations;
 import io.lockservice.log.Member;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Input;
+import io.lockservice.replica.Message;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.settings.Settings;
@@ -36,19 +37,32 @@ import org.jspecify.annotations.Nullable;
 public final class Cluster {
     private static final long ANSWER_WITHIN_MS = 30_000;
 
-    private final Scheduler scheduler = new Scheduler();
+    private final Scheduler scheduler;
+    private final Trace trace;
+    private final long firstIncarnation;
     private final Network network;
     private final List<Host> hosts = new ArrayList<>();
+    private List<Host> strangers = List.of();
 
     /** A cluster whose replicas are not started yet. */
     public Cluster(Conditions conditions, long seed, Subject.Starter starter, Observer observer, Trace trace) {
+        this(conditions, seed, starter, observer, trace, null);
+    }
+
+    private Cluster(
+            Conditions conditions,
+            long seed,
+            Subject.Starter starter,
+            Observer observer,
+            Trace trace,
+            @Nullable Cluster neighbour) {
+        this.scheduler = neighbour == null ? new Scheduler() : neighbour.scheduler;
+        this.firstIncarnation = neighbour == null ? 0 : 1L << 40;
+        this.trace = trace;
         SplittableRandom random = new SplittableRandom(seed);
-        network = new Network(
-                scheduler,
-                random.split(),
-                conditions.weather(),
-                (from, to, message) -> host(to).arrived(from, message));
-        Host.Surroundings around = new Host.Surroundings(scheduler, network, observer, trace, starter);
+        network = new Network(scheduler, random.split(), conditions.weather(), this::arrived);
+        Host.Surroundings around =
+                new Host.Surroundings(scheduler, network, observer, trace, starter, neighbour == null ? "r" : "R");
         Configuration configuration = Configurations.ofVoters(
                 IntStream.rangeClosed(1, conditions.replicas()).boxed().toList());
         IntStream.rangeClosed(1, conditions.replicas() + conditions.spares()).forEach(id -> {
@@ -75,7 +89,7 @@ public final class Cluster {
                 Conditions.CELL,
                 id,
                 1,
-                id,
+                firstIncarnation + id,
                 configuration,
                 random.nextLong() >>> 8,
                 values,
@@ -105,6 +119,29 @@ public final class Cluster {
                 new Cluster(Conditions.calm(replicas), 1, ProductionReplica::new, new Observer() {}, Trace.OFF);
         cluster.hosts.forEach(Host::start);
         return cluster;
+    }
+
+    /** Another cell of the same name in the same virtual time, whose replicas are not started yet. */
+    public Cluster neighbour(int replicas, long seed) {
+        return new Cluster(
+                Conditions.calm(replicas), seed, ProductionReplica::withWallClock, new Observer() {}, trace, this);
+    }
+
+    /** From now on each message also reaches the one of {@code others} that has the number of its receiver. */
+    public void alsoSendTo(List<Host> others) {
+        strangers = others;
+    }
+
+    private void arrived(Network.Sender from, int to, Message message) {
+        // A cell may answer a stranger whose number it does not have.
+        if (to <= hosts.size()) {
+            host(to).arrived(from, message);
+        }
+        for (Host stranger : strangers) {
+            if (stranger.id() == to) {
+                stranger.arrived(from, message);
+            }
+        }
     }
 
     /** The virtual time. */

@@ -1,5 +1,6 @@
 package io.lockservice.sim.cluster;
 
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.LogEntry;
@@ -55,10 +56,13 @@ public final class Disk {
     }
 
     /** The data that a process finds when it starts. */
-    public record Found(List<LogRecord> records, List<Checkpoints.File> files) {
+    public record Found(
+            List<LogRecord> records,
+            List<Checkpoints.File> files,
+            @Nullable RestoredBackup backup) {
         /** The checkpoints as decoded by the production code. */
         RecoveredCheckpoints checkpoints(String cell, int maxContentBytes) {
-            return Checkpoints.read(files, cell, maxContentBytes);
+            return Checkpoints.read(files, backup, cell, maxContentBytes);
         }
     }
 
@@ -73,7 +77,7 @@ public final class Disk {
                 "the log was dropped up to slot %d, and the newest checkpoint has only slot %d",
                 droppedSlot,
                 newest);
-        return new Found(new ArrayList<>(durable), files);
+        return new Found(new ArrayList<>(durable), files, checkpoints.heldBack());
     }
 
     /**

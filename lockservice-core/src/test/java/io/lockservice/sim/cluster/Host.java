@@ -6,10 +6,13 @@ import static io.lockservice.settings.Setting.QUOTAS_CONTENT_BYTES;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.CheckpointName;
+import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
+import io.lockservice.log.Member;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
@@ -35,9 +38,16 @@ public final class Host {
     /** Process numbers start above 0, as they do if they are based on a wall clock. */
     private static final long FIRST_NUMBER = 100_000;
 
-    /** The environment that all hosts share. */
+    private static final long STORE_ID_NANOS = 20 * Scheduler.MS;
+
+    /** The environment that all hosts of a cell share. {@code letter} begins their names in the trace. */
     record Surroundings(
-            Scheduler scheduler, Network network, Observer observer, Trace trace, Subject.Starter starter) {}
+            Scheduler scheduler,
+            Network network,
+            Observer observer,
+            Trace trace,
+            Subject.Starter starter,
+            String letter) {}
 
     private final Surroundings around;
     private final ReplicaSettings settings;
@@ -67,6 +77,11 @@ public final class Host {
     private long longestLeaseMs;
 
     private long dataIncarnation;
+
+    /** The id of the cell on the disk, and the one that the process sends. */
+    private CellId storedId = CellId.NONE;
+
+    private CellId sentId = CellId.NONE;
     private long lostSlot;
     private long lastCallId;
     private boolean turnPlanned;
@@ -118,6 +133,14 @@ public final class Host {
         return dataIncarnation;
     }
 
+    /** Restores a backup on the empty disk, at the time {@code unixMs}. */
+    public void restore(Checkpoints.File backup, long unixMs) {
+        Configuration listed = settings.configuration().unfounded();
+        Member self =
+                listed.member(id()).orElseThrow().asLearner(dataIncarnation).asVoter();
+        disk.checkpoints().restore(backup, settings.cell(), listed.with(self), unixMs);
+    }
+
     /** Kills the process and deletes the data on its disk. */
     public void wipe() {
         crash();
@@ -125,6 +148,7 @@ public final class Host {
         dataIncarnation += 1_000;
         lostSlot = 0;
         followsFirstVersion = false;
+        storedId = CellId.NONE;
         disk.wipe();
         around.observer.wiped(this);
     }
@@ -240,6 +264,7 @@ public final class Host {
         lastNumber++;
         numbers.add(lastNumber);
         lastCallId = 0;
+        sentId = CellId.NONE;
         long process = incarnation;
         long leaseMs = tuning.values().get(PAXOS_LEASE_MS);
         longestLeaseMs = Math.max(longestLeaseMs, leaseMs);
@@ -255,7 +280,8 @@ public final class Host {
                                 longestLeaseMs,
                                 tuning.values().getInt(FILES_MAX_CONTENT_BYTES),
                                 false,
-                                followsFirstVersion))
+                                followsFirstVersion,
+                                storedId))
                 .running(version);
         around.scheduler.after(clock.trueDuration(longestLeaseMs * Scheduler.MS), () -> {
             if (process == incarnation && subject != null) {
@@ -381,7 +407,7 @@ public final class Host {
     }
 
     void arrived(Network.Sender from, Message message) {
-        if (subject != null && MessageCodec.isKnownTo(version, message)) {
+        if (subject != null && MessageCodec.isKnownTo(version, message) && subject.admits(from, message)) {
             around.observer.arrived(from.id(), this, message);
             offer(new Input.Received(from.id(), from.dataIncarnation(), from.version(), message));
         }
@@ -421,9 +447,20 @@ public final class Host {
             inputs.forEach(input -> note("<- " + input));
         }
         List<Effect> effects = wording.run(() -> now.step(inputs, localNow()));
+        noticeCellId(now);
         around.observer.stepped(this, inputs, effects);
         setAlarm(now);
         wording.run(() -> carryOut(effects));
+    }
+
+    /** A new id reaches the disk a little later, as in the server. */
+    private void noticeCellId(Subject now) {
+        CellId id = now.cellId();
+        if (!id.equals(sentId)) {
+            note("has the cell id " + id);
+            sentId = id;
+            around.scheduler.after(STORE_ID_NANOS, () -> storedId = now == subject && id.isKnown() ? id : storedId);
+        }
     }
 
     private void carryOut(List<Effect> effects) {
@@ -455,7 +492,7 @@ public final class Host {
             disk.append(persist.sequence(), persist.record());
         } else if (effect instanceof Effect.Send send) {
             around.observer.sent(this, send.to(), send.message());
-            around.network.send(new Network.Sender(id(), dataIncarnation, version), send.to(), send.message());
+            around.network.send(new Network.Sender(id(), dataIncarnation, version, sentId), send.to(), send.message());
         } else if (effect instanceof Effect.Respond respond) {
             Consumer<Answer> caller = openCalls.remove(respond.callId());
             if (caller == null) {
@@ -536,6 +573,6 @@ public final class Host {
     }
 
     private void note(String what) {
-        around.trace.line(around.scheduler.now(), "r" + id(), what);
+        around.trace.line(around.scheduler.now(), around.letter + id(), what);
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.sim.cluster;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.replica.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,8 +12,8 @@ import java.util.TreeMap;
 
 /** Loses, delays, repeats and reorders messages between replicas, and cuts links in one or both directions. */
 public final class Network {
-    /** A replica, the incarnation of its data and its version at the time of sending. */
-    public record Sender(int id, long dataIncarnation, int version) {}
+    /** A replica, the incarnation of its data, its version and the id of its cell at the time of sending. */
+    public record Sender(int id, long dataIncarnation, int version, CellId cellId) {}
 
     /** Receives the messages. */
     public interface Destination {

@@ -2,9 +2,12 @@ package io.lockservice.sim.cluster;
 
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
+import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
+import io.lockservice.replica.Message;
 import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.replica.ReplicaStatus;
@@ -56,6 +59,17 @@ public final class ProductionReplica implements Subject {
     @Override
     public Configuration configuration() {
         return replica.configuration();
+    }
+
+    @Override
+    public CellId cellId() {
+        return replica.identity().id();
+    }
+
+    @Override
+    public boolean admits(Network.Sender from, Message message) {
+        CellIdentity.Sender sender = new CellIdentity.Sender(from.id(), from.dataIncarnation(), from.cellId());
+        return replica.identity().judge(sender, List.of(message)) == CellIdentity.Verdict.ADMIT;
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.lockservice.sim.cluster;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
+import io.lockservice.replica.Message;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.replica.ReplicaStatus;
 import java.util.List;
@@ -21,6 +23,16 @@ public interface Subject {
     /** The members of the cell, as far as this replica knows. */
     default Configuration configuration() {
         throw new UnsupportedOperationException("this subject knows no cell");
+    }
+
+    /** The id of its cell, as far as it knows one. */
+    default CellId cellId() {
+        return CellId.NONE;
+    }
+
+    /** Whether a message may become an input. */
+    default boolean admits(Network.Sender from, Message message) {
+        return true;
     }
 
     /** The digest of the applied state. */

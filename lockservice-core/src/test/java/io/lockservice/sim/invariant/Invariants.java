@@ -38,6 +38,7 @@ public final class Invariants implements Observer {
         observers.add(new TimesNeverGoBack());
         observers.add(new NoGrowthWithoutRoom());
         observers.add(new RefusedIsNotDone());
+        observers.add(new OneCellId());
         observers.add(epochs);
         observers.add(log);
         log.add(copies);

@@ -12,6 +12,26 @@ final class Mutants {
                     "return level().has(feature) &&",
                     "return members().stream().allMatch(each -> versions.knows(each.id(), feature)) && level().has(feature) &&"),
             new Mutant(
+                    "a name serves as the id of a cell",
+                    "replica/CellIdentity",
+                    "id.isKnown() ? id.equals(other) :",
+                    "id.isKnown() ||"),
+            new Mutant(
+                    "a restored copy replaces a member",
+                    "replica/CellIdentity",
+                    "return isAwaited(sender.replica());",
+                    "return true;"),
+            new Mutant(
+                    "an empty replica replaces a running member",
+                    "replica/CellIdentity",
+                    "isListed && !isAwaited(replica) && !isSilent(replica)",
+                    "false"),
+            new Mutant(
+                    "each leader makes the id of the cell again",
+                    "replica/CellIdentity",
+                    "!id.isKnown() && paxos.membership().isMember()",
+                    "paxos.membership().isMember()"),
+            new Mutant(
                     "a checkpoint lacks the level",
                     "cell/snapshot/Snapshot",
                     "level = state.level();",

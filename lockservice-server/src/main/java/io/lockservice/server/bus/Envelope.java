@@ -1,5 +1,6 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
@@ -10,18 +11,26 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The messages that one step of a replica sends to a peer. On the wire: format version, cell, sender, its incarnations,
+ * The messages that one step of a replica sends to a peer. On the wire: format version, cell id, cell, sender, its incarnations,
  * number, the messages with their lengths, and a CRC32C over all of it.
  *
  * @param version the version that the sender runs, see {@link Version}. It is stored in spare bits of the sender's id,
  *     which version 1 ignores
  * @param cell the name of the cell. A replica of another cell that gets the envelope by mistake must not answer
+ * @param cellId the id of the cell. Versions before 9 can read an envelope only if this is {@link CellId#NONE}
  * @param sender the replica id of the sender
  * @param incarnation the incarnation of the sender
  * @param number the number of this envelope among those from this sender and incarnation to this peer, from 1
  * @param messages the encoded messages, in the order in which they were sent
  */
-record Envelope(int version, String cell, int sender, Incarnation incarnation, long number, List<byte[]> messages) {
+record Envelope(
+        int version,
+        String cell,
+        CellId cellId,
+        int sender,
+        Incarnation incarnation,
+        long number,
+        List<byte[]> messages) {
     /** Maximum size of an envelope on the wire, in bytes. Larger ones are dropped unread. */
     static final int MAX_BYTES = 16 << 20;
 
@@ -31,12 +40,13 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
     static final int MAX_OVERHEAD_BYTES = 1024;
 
     private static final int FORMAT = 1;
+    private static final int FORMAT_WITH_ID = 2;
     private static final int CHECKSUM_BYTES = Integer.BYTES;
     private static final byte[] NO_CHECKSUM = new byte[CHECKSUM_BYTES];
 
-    /** An envelope of the current version. */
+    /** An envelope of the current version, from a replica that knows no cell id. */
     Envelope(String cell, int sender, Incarnation incarnation, long number, List<byte[]> messages) {
-        this(Version.CURRENT, cell, sender, incarnation, number, messages);
+        this(Version.CURRENT, cell, CellId.NONE, sender, incarnation, number, messages);
     }
 
     /** Encodes this envelope. Measures it first, so that it is written directly into the result. */
@@ -48,7 +58,12 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
     }
 
     private WireWriter write(WireWriter out) {
-        out.tag(FORMAT).text(cell);
+        if (cellId.equals(CellId.NONE)) {
+            out.tag(FORMAT);
+        } else {
+            out.tag(FORMAT_WITH_ID).fixed64(cellId.bits());
+        }
+        out.text(cell);
         if (version == Version.FIRST) {
             out.number(sender);
         } else {
@@ -73,13 +88,16 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
         }
         WireReader in = new WireReader(sealed, 0, length);
         int format = in.tag();
-        if (format != FORMAT) {
-            throw new WireException("an envelope of format " + format + "; this version knows format " + FORMAT);
+        if (format != FORMAT && format != FORMAT_WITH_ID) {
+            throw new WireException(
+                    "an envelope of format " + format + "; this version knows the formats up to " + FORMAT_WITH_ID);
         }
+        CellId cellId = format == FORMAT ? CellId.NONE : new CellId(in.fixed64());
         String cell = in.text();
         Envelope envelope = new Envelope(
                 Math.max(Version.FIRST, in.mark()),
                 cell,
+                cellId,
                 in.smallNumber(),
                 new Incarnation(in.number(), in.fixed64()),
                 in.number(),

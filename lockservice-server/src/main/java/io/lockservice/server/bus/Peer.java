@@ -1,6 +1,8 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.text.SocketFailure;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -42,6 +44,7 @@ final class Peer {
     private final PeerCounters counters = new PeerCounters();
     private final SendQueue queue = new SendQueue();
     private String cell = "";
+    private CellId cellId = CellId.NONE;
     private Incarnation own = new Incarnation(0, 0);
     private long lastNumber;
     private Incarnation heard = new Incarnation(0, 0);
@@ -95,10 +98,12 @@ final class Peer {
      * more.
      *
      * @param cellName the cell of this replica
+     * @param id the id of that cell
      * @param incarnation the incarnation of this replica
      */
-    void flush(String cellName, Incarnation incarnation) {
+    void flush(String cellName, CellId id, Incarnation incarnation) {
         cell = cellName;
+        cellId = id;
         own = incarnation;
         handNext();
     }
@@ -197,7 +202,9 @@ final class Peer {
     }
 
     private void hand(List<byte[]> messages) {
-        byte[] sealed = new Envelope(cell, self, own, ++lastNumber, messages).seal();
+        // An earlier version drops an envelope with an id. That protects it until it proves to be a member.
+        CellId sent = heardMs < 0 || Feature.CELL_IDS.isKnownTo(version) ? cellId : CellId.NONE;
+        byte[] sealed = new Envelope(Version.CURRENT, cell, sent, self, own, ++lastNumber, messages).seal();
         gate.handed(sealed.length, clockMs.getAsLong());
         counters.sentEnvelopes.incrementAndGet();
         counters.sentMessages.addAndGet(messages.size());

@@ -3,7 +3,11 @@ package io.lockservice.server.bus;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
 
 import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
+import io.lockservice.replica.CellIdentity;
+import io.lockservice.replica.CellIdentity.Sender;
+import io.lockservice.replica.CellIdentity.Verdict;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.MessageCodec;
 import io.lockservice.server.bus.PeerAddresses.Address;
@@ -32,6 +36,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +68,12 @@ public final class ReplicaBus implements PeerLink {
     private final AtomicLong fromNonMembers = new AtomicLong();
     private volatile Receiver receiver = (from, data, version, messages) -> {};
     private volatile boolean closed;
+    private final Strangers strangers;
+
+    /** Only the event loop uses this. */
+    private CellId cellId = CellId.NONE;
+
+    private volatile BiFunction<Sender, List<Message>, Verdict> judge = (sender, messages) -> Verdict.IGNORE;
 
     /**
      * The last encoded message. A message to all peers is encoded only once for each version. Cleared with each flush.
@@ -84,6 +95,7 @@ public final class ReplicaBus implements PeerLink {
         this.cell = config.cell();
         this.replicaId = replicaId;
         this.incarnation = incarnation;
+        this.strangers = new Strangers(replicaId);
         this.nodes = nodes;
         this.tls = tls;
         this.windowBytes = config.settings().get(BUS_WINDOW_BYTES);
@@ -141,9 +153,20 @@ public final class ReplicaBus implements PeerLink {
         return tls;
     }
 
-    /** Sets the receiver. Messages that arrive before this call are dropped. */
-    public void receiver(Receiver newReceiver) {
+    /**
+     * Sets the receiver. Messages that arrive before this call are dropped.
+     *
+     * @param newJudge is asked first for each envelope, see {@link CellIdentity#judge}
+     */
+    public void receiver(BiFunction<Sender, List<Message>, Verdict> newJudge, Receiver newReceiver) {
         receiver = newReceiver;
+        judge = newJudge;
+    }
+
+    @Override
+    public void cellId(CellId id) {
+        checkEventLoop();
+        cellId = id;
     }
 
     /**
@@ -200,7 +223,7 @@ public final class ReplicaBus implements PeerLink {
             long nowMs = monotonicMs();
             peers.forEach((id, peer) -> {
                 at(id, where -> where.tick(peer.heardMs(), nowMs));
-                peer.flush(cell, incarnation);
+                peer.flush(cell, cellId, incarnation);
             });
         }
     }
@@ -239,7 +262,11 @@ public final class ReplicaBus implements PeerLink {
 
     /** The current status. Any thread may call this. */
     public BusStatus status() {
-        return new BusStatus(peers.values().stream().map(Peer::status).toList(), damaged.get(), fromNonMembers.get());
+        return new BusStatus(
+                peers.values().stream().map(Peer::status).toList(),
+                damaged.get(),
+                fromNonMembers.get(),
+                strangers.named(monotonicMs()));
     }
 
     /**
@@ -320,18 +347,31 @@ public final class ReplicaBus implements PeerLink {
             return;
         }
         @Nullable Peer peer = envelope.cell().equals(cell) ? peers.get(envelope.sender()) : null;
+        Sender sender = new Sender(envelope.sender(), envelope.incarnation().data(), envelope.cellId());
+        List<Message> messages = read(envelope);
+        BootstrapMessage.Here here = addressIn(messages);
         if (peer == null || (tls != null && !tls.canBeFrom(envelope.sender()))) {
             fromNonMembers.incrementAndGet();
-        } else if (peer.heard(envelope, sealed.length)) {
-            deliver(envelope);
+            if (cellId.isKnown() && sender.cellId().isKnown() && !cellId.equals(sender.cellId())) {
+                strangers.refused(sender, here, cellId, monotonicMs());
+            }
+            return;
+        }
+        Verdict verdict = judge.apply(sender, messages);
+        if (verdict == Verdict.REFUSE) {
+            fromNonMembers.incrementAndGet();
+            strangers.refused(sender, here, cellId, monotonicMs());
+        } else if (verdict == Verdict.ADMIT && peer.heard(envelope, sealed.length) && !messages.isEmpty()) {
+            if (here != null) {
+                Address address = new Address(here.host(), here.bus());
+                at(sender.replica(), where -> where.told(address, monotonicMs()));
+            }
+            receiver.received(sender.replica(), sender.dataIncarnation(), envelope.version(), messages);
         }
     }
 
-    /**
-     * Delivers the readable messages of an envelope. One that cannot be read, for example from a newer version, does
-     * not affect the others.
-     */
-    private void deliver(Envelope envelope) {
+    /** The readable messages of an envelope. One that cannot be read, for example from a newer version, does not affect the others. */
+    private List<Message> read(Envelope envelope) {
         List<Message> messages = new ArrayList<>();
         for (byte[] bytes : envelope.messages()) {
             try {
@@ -339,18 +379,21 @@ public final class ReplicaBus implements PeerLink {
                 Message message = MessageCodec.read(in);
                 in.expectEnd();
                 messages.add(message);
-                if (message instanceof Message.Bootstrapping other
-                        && other.message() instanceof BootstrapMessage.Here here) {
-                    Address address = new Address(here.host(), here.bus());
-                    at(envelope.sender(), where -> where.told(address, monotonicMs()));
-                }
             } catch (WireException unreadable) {
                 damaged.incrementAndGet();
             }
         }
-        if (!messages.isEmpty()) {
-            receiver.received(envelope.sender(), envelope.incarnation().data(), envelope.version(), messages);
+        return messages;
+    }
+
+    private static BootstrapMessage.@Nullable Here addressIn(List<Message> messages) {
+        for (Message message : messages) {
+            if (message instanceof Message.Bootstrapping other
+                    && other.message() instanceof BootstrapMessage.Here here) {
+                return here;
+            }
         }
+        return null;
     }
 
     private void checkEventLoop() {

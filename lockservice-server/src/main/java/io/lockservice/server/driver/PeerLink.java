@@ -1,5 +1,6 @@
 package io.lockservice.server.driver;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.Message;
 
@@ -10,6 +11,9 @@ public interface PeerLink {
 
     /** Sets the peers and their addresses. */
     void members(Configuration configuration);
+
+    /** Sets the id of the cell, which goes with all later messages. */
+    void cellId(CellId id);
 
     /** Sends the messages queued since the last flush. Called at the end of each step. */
     void flush();

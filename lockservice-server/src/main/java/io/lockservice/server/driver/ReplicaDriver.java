@@ -26,6 +26,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogRecord;
+import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
@@ -197,6 +198,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         context.runOnContext(started -> {
             loopThread = Thread.currentThread();
             peers.members(configuration);
+            peers.cellId(status.cellId());
             StateHeapLimit.join();
             isStarted = true;
             scheduleStep();
@@ -211,6 +213,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Sets the one action that runs after each step, before any caller gets an answer of that step. Call on the event loop. */
     public void afterEachStep(Runnable action) {
         afterStep = action;
+    }
+
+    /** See {@link CellIdentity#judge}. Call on the event loop, before {@link #received}. */
+    public CellIdentity.Verdict judge(CellIdentity.Sender sender, List<Message> messages) {
+        return replica.identity().judge(sender, messages);
     }
 
     /** Accepts messages from a peer, with the incarnation of its data and its version. Call on the event loop. */
@@ -616,6 +623,9 @@ public final class ReplicaDriver implements ReplicaCalls {
         List<Effect> effects = replica.step(takeInputs(), clocks.nanos(), clocks.wallMs());
         timeAheadMs = replica.state().timeMs() - clocks.wallMs();
         hasHadAcls = hasHadAcls || replica.hasAcls();
+        if (!replica.identity().id().equals(status.cellId())) {
+            peers.cellId(replica.identity().id());
+        }
         // Updates the status before the answers are sent, so that no caller sees a status that is older than its
         // answer.
         status = replica.status();

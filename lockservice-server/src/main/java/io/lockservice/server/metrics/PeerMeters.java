@@ -3,7 +3,10 @@ package io.lockservice.server.metrics;
 import io.lockservice.api.Reply;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.bus.PeerStatus;
+import io.lockservice.server.bus.Stranger;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +27,20 @@ final class PeerMeters {
     private final MeterRegistrar register;
     private final Sources sources;
     private final int self;
+    private final MultiGauge strangers;
     private final Map<Integer, List<Meter>> peers = new TreeMap<>();
 
     PeerMeters(MeterRegistrar register, Sources sources, int self) {
         this.register = register;
         this.sources = sources;
         this.self = self;
+        this.strangers = MultiGauge.builder("lockservice.bus.stranger.heard")
+                .baseUnit(MeterRegistrar.BOOLEAN)
+                .description("1 for each replica of another cell that has sent to this one in the last two minutes")
+                .register(register.meters());
     }
 
-    /** Adds and removes meters to match the current members of the cell. */
+    /** Adds and removes meters to match the current members of the cell, and the strangers. */
     void refresh() {
         Set<Integer> members = sources.replica().get().cell().replicas().stream()
                 .map(Reply.ReplicaState::id)
@@ -48,6 +56,20 @@ final class PeerMeters {
         for (int peer : members) {
             peers.computeIfAbsent(peer, this::add);
         }
+        strangers.register(sources.bus().get().strangers().stream()
+                .<MultiGauge.Row<?>>map(PeerMeters::row)
+                .toList());
+    }
+
+    private static MultiGauge.Row<?> row(Stranger stranger) {
+        Tags tags = Tags.of(
+                "peer",
+                Integer.toString(stranger.replica()),
+                "peer_cell_id",
+                stranger.cellId(),
+                "address",
+                stranger.address());
+        return MultiGauge.Row.of(tags, 1);
     }
 
     private List<Meter> add(int peer) {

@@ -122,6 +122,7 @@ public record Verification(List<String> lines, boolean isSound) {
 
         private void journal(Path directory) throws IOException {
             small(directory.resolve(GrantedLeases.FILE));
+            small(directory.resolve(StoredCellId.FILE));
             DirectoryIdentity identity;
             try {
                 identity = isMoving() || !DataFile.IDENTITY.isIn(data) ? null : DirectoryIdentity.read(data);

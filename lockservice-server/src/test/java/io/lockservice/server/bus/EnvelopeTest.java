@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import io.vertx.core.buffer.Buffer;
@@ -54,13 +55,23 @@ class EnvelopeTest {
         assertEquals(Version.FIRST, Envelope.open(sealed(Version.FIRST)).version());
     }
 
+    @Test
+    void theIdOfTheCellFollowsFormatTwo() {
+        CellId id = new CellId(0x8102030405060708L);
+        byte[] sealed = new Envelope(9, "a", id, 1, new Incarnation(2, 7), 3, List.of(new byte[] {9})).seal();
+
+        assertEquals(
+                "028102030405060708" + bytesOf(9).substring(2), HexFormat.of().formatHex(sealed, 0, sealed.length - 4));
+        assertEquals(id, Envelope.open(sealed).cellId());
+    }
+
     private static String bytesOf(int version) {
         byte[] sealed = sealed(version);
         return HexFormat.of().formatHex(sealed, 0, sealed.length - 4);
     }
 
     private static byte[] sealed(int version) {
-        return new Envelope(version, "a", 1, new Incarnation(2, 7), 3, List.of(new byte[] {9})).seal();
+        return new Envelope(version, "a", CellId.NONE, 1, new Incarnation(2, 7), 3, List.of(new byte[] {9})).seal();
     }
 
     @Test
@@ -107,9 +118,9 @@ class EnvelopeTest {
     @Test
     void otherFormatsAreRefused() {
         byte[] sealed = ENVELOPE.seal();
-        sealed[0] = 2;
+        sealed[0] = 3;
         WireException refused = assertThrows(WireException.class, () -> Envelope.open(withChecksum(sealed)));
-        assertTrue(String.valueOf(refused.getMessage()).contains("format 2"));
+        assertTrue(String.valueOf(refused.getMessage()).contains("format 3"));
     }
 
     @Test

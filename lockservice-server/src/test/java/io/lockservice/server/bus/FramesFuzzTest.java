@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.server.fuzz.Fuzz;
 import io.lockservice.server.logging.ThrottledLog;
 import io.lockservice.wire.WireException;
@@ -26,7 +27,9 @@ class FramesFuzzTest {
     void envelopes() {
         List<byte[]> examples = List.of(
                 unsealed(new Envelope("paris", 1, new Incarnation(1_700_000_000, -5), 300, List.of(new byte[] {1, 2}))),
-                unsealed(new Envelope(1, "a", 255, new Incarnation(2, 7), 3, List.of(new byte[0], new byte[200]))));
+                unsealed(new Envelope(9, "a", new CellId(-3), 2, new Incarnation(2, 7), 3, List.of(new byte[1]))),
+                unsealed(new Envelope(
+                        1, "a", CellId.NONE, 255, new Incarnation(2, 7), 3, List.of(new byte[0], new byte[200]))));
         Fuzz.run(INPUTS, examples, WireException.class, input -> {
             Envelope opened = Envelope.open(sealed(input));
             Envelope again = Envelope.open(opened.seal());

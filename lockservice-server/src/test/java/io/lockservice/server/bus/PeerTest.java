@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.server.LogLines;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -24,8 +25,8 @@ class PeerTest {
         peer.send(new byte[] {1}, PeerGate.Lane.BULK);
         peer.send(new byte[] {2}, PeerGate.Lane.BULK);
         assertTrue(wire.isEmpty());
-        peer.flush("paris", new Incarnation(77, 7));
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(1, wire.size());
         Envelope envelope = wire.get(0);
         assertEquals(2, envelope.messages().size());
@@ -41,7 +42,7 @@ class PeerTest {
             message[0] = (byte) i;
             peer.send(message, PeerGate.Lane.BULK);
         }
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(2, wire.size(), "what the bus has cannot be overtaken");
         takeAll();
         assertEquals(5, wire.size());
@@ -62,7 +63,7 @@ class PeerTest {
         peer.whenUnwritten(() -> reports.add(nowMs));
         for (int i = 0; i < 4; i++) {
             peer.send(new byte[100_000], PeerGate.Lane.BULK);
-            peer.flush("paris", new Incarnation(77, 7));
+            peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         assertTrue(writes.size() > 1);
         List.copyOf(writes).forEach(write -> write.fail("broken"));
@@ -74,7 +75,7 @@ class PeerTest {
         peer.send(new byte[1], PeerGate.Lane.BULK);
         peer.send(new byte[Peer.ENVELOPE_BYTES + 1], PeerGate.Lane.BULK);
         peer.send(new byte[1], PeerGate.Lane.BULK);
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         takeAll();
         assertEquals(
                 List.of(1, 1, 1), wire.stream().map(e -> e.messages().size()).toList());
@@ -83,7 +84,7 @@ class PeerTest {
     @Test
     void dropsMessagesThatAreTooLargeForAnyPeer() {
         peer.send(new byte[Envelope.MAX_BYTES], PeerGate.Lane.BULK);
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertTrue(wire.isEmpty());
         assertEquals(1, peer.status().droppedMessages());
     }
@@ -92,7 +93,7 @@ class PeerTest {
     void beyondTheWindowMessagesAreDroppedAndCounted() {
         for (int i = 0; i < 100; i++) {
             peer.send(new byte[100_000], PeerGate.Lane.BULK);
-            peer.flush("paris", new Incarnation(77, 7));
+            peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         PeerStatus status = peer.status();
         assertEquals(90, status.droppedMessages());
@@ -102,7 +103,7 @@ class PeerTest {
         assertEquals(10, peer.status().sentMessages());
         assertEquals(0, peer.status().pendingBytes());
         peer.send(new byte[100_000], PeerGate.Lane.BULK);
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(11, peer.status().sentMessages());
     }
 
@@ -113,11 +114,11 @@ class PeerTest {
             for (int slot = 0; slot < 8; slot++) {
                 peer.send(new byte[100_000], PeerGate.Lane.BULK, slot);
             }
-            peer.flush("paris", new Incarnation(77, 7));
+            peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         assertTrue(peer.status().pendingBytes() < 1_110_000, () -> "pending: " + peer.status());
         peer.send(new byte[7], PeerGate.Lane.URGENT);
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         int before = wire.size();
         takeAll();
         assertEquals(7, wire.get(before).messages().get(0).length);
@@ -129,7 +130,7 @@ class PeerTest {
         for (int answer = 0; answer < 100; answer++) {
             peer.send(new byte[100_000], PeerGate.Lane.LARGE_CALLS);
         }
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         peer.send(new byte[100_001], PeerGate.Lane.BULK);
         int before = wire.size();
         takeAll();
@@ -141,7 +142,7 @@ class PeerTest {
         for (int i = 0; i < 8; i++) {
             peer.send(new byte[100_000], PeerGate.Lane.BULK);
         }
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         List.copyOf(writes).forEach(each -> each.fail("connection reset"));
         assertEquals(0, peer.status().pendingBytes());
         assertEquals(8, peer.status().sentMessages() + peer.status().droppedMessages());
@@ -157,16 +158,16 @@ class PeerTest {
     void noticesThatAPeerWasRestarted() {
         assertTrue(peer.status().reachable());
         peer.send(new byte[1], PeerGate.Lane.BULK);
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         writes.remove(0).fail("connection refused");
         assertFalse(peer.status().reachable());
         assertEquals(1, peer.status().failedEnvelopes());
         peer.send(new byte[1], PeerGate.Lane.BULK);
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(1, wire.size());
         nowMs += PeerGate.FIRST_BACKOFF_MS;
         peer.send(new byte[1], PeerGate.Lane.BULK);
-        peer.flush("paris", new Incarnation(77, 7));
+        peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         writes.remove(0).complete();
         assertFalse(peer.status().reachable());
         assertTrue(peer.heard(envelope(5, 1), 10));
@@ -228,7 +229,7 @@ class PeerTest {
 
     private static void sendTo(Peer to) {
         to.send(new byte[1], PeerGate.Lane.BULK);
-        to.flush("paris", new Incarnation(77, 7));
+        to.flush("paris", CellId.NONE, new Incarnation(77, 7));
     }
 
     @Test

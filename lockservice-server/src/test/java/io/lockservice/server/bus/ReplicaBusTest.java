@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.replica.CellIdentity.Verdict;
 import io.lockservice.replica.Message;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.config.CellConfig;
@@ -54,7 +55,7 @@ class ReplicaBusTest {
             }
         }
         BusStatus status = buses.get(0).status();
-        assertEquals(new BusStatus(status.peers(), 0, 0), status);
+        assertEquals(new BusStatus(status.peers(), 0, 0, List.of()), status);
     }
 
     @Test
@@ -63,7 +64,7 @@ class ReplicaBusTest {
         ReplicaBus two = cell.open(2, 1);
         Thread[] threads = new Thread[2];
         runOn(two, () -> threads[0] = Thread.currentThread());
-        two.receiver((from, data, version, messages) -> {
+        two.receiver((sender, messages) -> Verdict.ADMIT, (from, data, version, messages) -> {
             threads[1] = Thread.currentThread();
             messages.forEach(message -> cell.received(2).add(from + ": " + message));
         });

@@ -1,6 +1,7 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.replica.CellIdentity.Verdict;
 import io.lockservice.replica.Message;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.config.CellConfig;
@@ -52,8 +53,10 @@ final class TestCell implements AutoCloseable {
     /** Opens a replica with its own configuration. */
     ReplicaBus open(CellConfig seen, int replicaId, long incarnation) {
         ReplicaBus bus = await(ReplicaBus.open(seen, replicaId, new Incarnation(incarnation, 7)));
-        bus.receiver((from, data, version, messages) ->
-                messages.forEach(message -> received(replicaId).add(from + ": " + message)));
+        bus.receiver(
+                (sender, messages) -> Verdict.ADMIT,
+                (from, data, version, messages) ->
+                        messages.forEach(message -> received(replicaId).add(from + ": " + message)));
         open.put(replicaId, bus);
         return bus;
     }

@@ -4,6 +4,7 @@ import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
@@ -166,6 +167,9 @@ final class LoopCell implements AutoCloseable {
 
         @Override
         public void members(Configuration configuration) {}
+
+        @Override
+        public void cellId(CellId id) {}
 
         @Override
         public void flush() {}

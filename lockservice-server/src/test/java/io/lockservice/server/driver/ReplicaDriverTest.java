@@ -11,6 +11,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogEntry;
@@ -142,6 +143,9 @@ class ReplicaDriverTest {
 
         @Override
         public void send(int to, Message message) {}
+
+        @Override
+        public void cellId(CellId id) {}
 
         @Override
         public void flush() {}

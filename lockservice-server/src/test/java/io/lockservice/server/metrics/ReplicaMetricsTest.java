@@ -103,7 +103,7 @@ final class ReplicaMetricsTest {
         assertEquals(3, grown.value("lockservice_cell_voters"), "a learner has no vote");
         assertEquals(0, grown.value("lockservice_bus_peer_sent_bytes_total", "peer=\"4\""), "nothing was sent yet");
 
-        parts.bus(new BusStatus(List.of(ScriptedSources.peer(2), ScriptedSources.peer(4)), 31, 32));
+        parts.bus(new BusStatus(List.of(ScriptedSources.peer(2), ScriptedSources.peer(4)), 31, 32, List.of()));
         assertEquals(14, now().value("lockservice_bus_peer_sent_bytes_total", "peer=\"4\""));
 
         parts.replica(ScriptedSources.leading(0, 2));

@@ -4,6 +4,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.bus.BusStatus;
 import io.lockservice.server.bus.PeerStatus;
+import io.lockservice.server.bus.Stranger;
 import io.lockservice.server.storage.checkpoint.CheckpointCounters;
 import io.lockservice.server.storage.journal.JournalCounters;
 import java.time.Instant;
@@ -14,7 +15,8 @@ import java.util.stream.IntStream;
 public final class ScriptedSources {
     private volatile ReplicaStatus replica = leading(1, 3);
     private volatile CheckpointCounters checkpoints = new CheckpointCounters(0, 0, 0, -1, 0, 0);
-    private volatile BusStatus bus = new BusStatus(List.of(peer(2)), 31, 32);
+    private volatile BusStatus bus =
+            new BusStatus(List.of(peer(2)), 31, 32, List.of(new Stranger(1, "9f00000000000001", "staging:7401")));
 
     private volatile Instant now = Instant.EPOCH;
 

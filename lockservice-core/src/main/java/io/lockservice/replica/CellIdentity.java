@@ -1,0 +1,208 @@
+package io.lockservice.replica;
+
+import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.bootstrap.CellId;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.log.Configuration;
+import io.lockservice.log.Member;
+import io.lockservice.paxos.Paxos;
+import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.transfer.TransferMessage;
+import io.lockservice.wire.Feature;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows the id of this replica's cell, and decides whose messages the replica may see.
+ *
+ * <p>A sender that the configuration lists with its data is a member. Any other sender must have the same id. The remaining rules are for
+ * a side without an id: an empty replica, or one from before {@link Feature#CELL_IDS}.
+ *
+ * <p>The id is not a part of the replicated state, because earlier versions could then not read that. Each member computes it at the same
+ * slot, or has it from another member.
+ */
+public final class CellIdentity {
+    /** A member counts as gone after this silence. A running one sends its address every second. */
+    public static final long SILENCE_MS = 3_000;
+
+    private final ReplicaSettings settings;
+    private final Paxos paxos;
+    private final Supplier<ClusterVersion> level;
+
+    /** When each member was last heard, in {@link #listenedNanos}. */
+    private final Map<Integer, Long> heardNanos = new HashMap<>();
+
+    /** For each replica, the data with which it was admitted although it had no id and was no member. */
+    private final Map<Integer, Long> admitted = new HashMap<>();
+
+    /** For how long this process has run, without its stalls. */
+    private long listenedNanos;
+
+    private CellId id;
+
+    /**
+     * What an envelope says about the replica that sent it.
+     *
+     * @param dataIncarnation see {@link Member#incarnation}
+     */
+    public record Sender(int replica, long dataIncarnation, CellId cellId) {}
+
+    /** What to do with a sender's messages. */
+    public enum Verdict {
+        ADMIT,
+        /** Drop them, because this replica is in no cell yet. */
+        IGNORE,
+        /** Drop them, because the sender does not belong to this cell. */
+        REFUSE
+    }
+
+    CellIdentity(ReplicaSettings settings, boolean hasBackup, Paxos paxos, Supplier<ClusterVersion> level) {
+        this.settings = settings;
+        this.paxos = paxos;
+        this.level = level;
+        CellId stored = settings.earlier().cellId();
+        this.id = hasBackup && !stored.isKnown() ? CellId.RESTORED : stored;
+    }
+
+    /** The id that this replica sends with its messages. */
+    public CellId id() {
+        return isSupported() ? id : CellId.NONE;
+    }
+
+    /** This replica has run for another {@code nanos}, in which it could receive messages. */
+    void listened(long nanos) {
+        listenedNanos += nanos;
+    }
+
+    /** A leader has recorded the cluster version. All members that apply this slot have the same configuration. */
+    void levelRecorded() {
+        if (level.get().has(Feature.CELL_IDS)) {
+            make();
+        }
+    }
+
+    /** The replica has read its disk, or a checkpoint. If no other member has data, as after a restore, it makes the id alone. */
+    void loaded() {
+        if (members().members().stream().filter(each -> each.incarnation() != 0).count() == 1) {
+            make();
+        }
+    }
+
+    private void make() {
+        if (!id.isKnown() && paxos.membership().isMember()) {
+            id = CellId.of(members());
+        }
+    }
+
+    /** Judges messages that have arrived together. Call it between steps, before anything else looks at them. May change {@link #id}. */
+    public Verdict judge(Sender sender, List<Message> messages) {
+        if (!isSupported() || admits(sender, messages)) {
+            return Verdict.ADMIT;
+        }
+        return id.isKnown() || members().isBootstrapped() ? Verdict.REFUSE : Verdict.IGNORE;
+    }
+
+    private boolean admits(Sender sender, List<Message> messages) {
+        CellId other = sender.cellId();
+        if (members().has(sender.replica(), sender.dataIncarnation())) {
+            heardNanos.put(sender.replica(), listenedNanos);
+            // Members can have two ids if the cell has changed its members while some ran an earlier version.
+            if (other.isKnown() && (!id.isKnown() || paxos.leadership().leader() == sender.replica())) {
+                id = other;
+            }
+            return true;
+        }
+        if (other.isKnown()) {
+            return id.isKnown() ? id.equals(other) : follows(other, messages);
+        }
+        if (other.equals(CellId.RESTORED)) {
+            // A restored cell waits for its other replicas. In any other cell the sender would replace a member.
+            return isAwaited(sender.replica());
+        }
+        return !id.isKnown() || admitsWithoutId(sender, messages);
+    }
+
+    /**
+     * For a replica without an id. If it is empty, or all members that it knows are gone, it belongs to the first cell that sends it a log.
+     * An address alone does not count, because a stranger sends that to everybody in its file.
+     */
+    private boolean follows(CellId other, List<Message> messages) {
+        if (!isAlone()) {
+            return false;
+        }
+        if (messages.stream().anyMatch(this::bringsData)) {
+            id = other;
+            return true;
+        }
+        // An election may need the vote of a member that has not yet learned that it is one.
+        return messages.stream().allMatch(each -> consensus(each) instanceof PaxosMessage.OfElection);
+    }
+
+    private boolean bringsData(Message message) {
+        if (bootstrap(message) instanceof BootstrapMessage.Bootstrapped first) {
+            return first.configuration().has(settings.replicaId(), settings.dataIncarnation());
+        }
+        PaxosMessage log = consensus(message);
+        return log instanceof PaxosMessage.Heartbeat
+                || log instanceof PaxosMessage.Accept
+                || log instanceof PaxosMessage.ChosenEntries;
+    }
+
+    /** For a sender without an id. It never takes the place of a member that still runs. */
+    private boolean admitsWithoutId(Sender sender, List<Message> messages) {
+        int replica = sender.replica();
+        boolean isListed = members().member(replica).isPresent();
+        if (isListed && !isAwaited(replica) && !isSilent(replica)) {
+            return false;
+        }
+        boolean joins = messages.stream().anyMatch(each -> bootstrap(each) instanceof BootstrapMessage.Hello);
+        boolean mayHaveGoneBack =
+                isAlone() && !Feature.CELL_IDS.isKnownTo(level.get().oldest());
+        if (joins || mayHaveGoneBack) {
+            admitted.put(replica, sender.dataIncarnation());
+        }
+        // A replica that was removed before it had the id must be able to learn of its removal.
+        return admitted.getOrDefault(replica, 0L) == sender.dataIncarnation()
+                || (!isListed && messages.stream().allMatch(CellIdentity::onlyAsks));
+    }
+
+    private static boolean onlyAsks(Message message) {
+        return consensus(message) instanceof PaxosMessage.Probe
+                || consensus(message) instanceof PaxosMessage.CatchUp
+                || (message instanceof Message.Transferring file && file.message() instanceof TransferMessage.Fetch);
+    }
+
+    /** Whether no member can tell this replica who else belongs to its cell. */
+    private boolean isAlone() {
+        return !members().isBootstrapped()
+                || (paxos.leadership().leader() == 0 && members().ids().stream().allMatch(this::isSilent));
+    }
+
+    /** Whether the cell lists {@code replica}, and has not seen its data yet. */
+    private boolean isAwaited(int replica) {
+        return members().member(replica).filter(each -> each.incarnation() == 0).isPresent();
+    }
+
+    private boolean isSilent(int replica) {
+        return listenedNanos - heardNanos.getOrDefault(replica, 0L) >= SILENCE_MS * 1_000_000;
+    }
+
+    private boolean isSupported() {
+        return Feature.CELL_IDS.isKnownTo(settings.version());
+    }
+
+    private Configuration members() {
+        return paxos.membership().configuration();
+    }
+
+    private static @Nullable PaxosMessage consensus(Message message) {
+        return message instanceof Message.Consensus consensus ? consensus.message() : null;
+    }
+
+    private static @Nullable BootstrapMessage bootstrap(Message message) {
+        return message instanceof Message.Bootstrapping bootstrapping ? bootstrapping.message() : null;
+    }
+}

@@ -1,0 +1,97 @@
+package io.lockservice.server.bus;
+
+import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellIdentity;
+import io.lockservice.replica.CellIdentity.Sender;
+import io.lockservice.server.logging.ThrottledLog;
+import io.lockservice.text.ControlCharacters;
+import io.lockservice.text.HostPort;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Names the senders that this replica refuses, in the log and for the metrics. Any thread. */
+final class Strangers {
+    /** A member with a new disk may be refused for a moment, so a sender is named only if it goes on for this long. */
+    static final long NAMED_AFTER_MS = CellIdentity.SILENCE_MS + 2_000;
+
+    /** Long enough for a few scrapes of the metrics. */
+    static final long FORGOTTEN_AFTER_MS = 120_000;
+
+    static final int MOST = 16;
+
+    private static final int LONGEST_HOST = 255;
+    private static final Logger LOG = System.getLogger(Strangers.class.getName());
+
+    private final int self;
+    private final Map<Sender, Seen> seen = new LinkedHashMap<>();
+    private final ThrottledLog throttle = new ThrottledLog();
+
+    private record Seen(Stranger stranger, long firstMs, long lastMs, boolean isNamed) {}
+
+    Strangers(int self) {
+        this.self = self;
+    }
+
+    /** An envelope was refused. {@code here} is the sender's address, if the envelope has it. */
+    synchronized void refused(Sender sender, BootstrapMessage.@Nullable Here here, CellId own, long nowMs) {
+        forgetOld(nowMs);
+        Seen before = seen.get(sender);
+        if (before == null && seen.size() >= MOST) {
+            return;
+        }
+        String address = before == null ? "unknown" : before.stranger().address();
+        if (here != null && here.host().length() <= LONGEST_HOST) {
+            address = ControlCharacters.escaped(HostPort.of(here.host(), here.bus()));
+        }
+        CellId other = sender.cellId();
+        long firstMs = before == null ? nowMs : before.firstMs();
+        boolean isSure = (here != null && own.isKnown() && other.isKnown()) || (before != null && before.isNamed());
+        boolean isNamed = isSure || nowMs - firstMs >= NAMED_AFTER_MS;
+        Stranger stranger = new Stranger(sender.replica(), text(other), address);
+        seen.put(sender, new Seen(stranger, firstMs, nowMs, isNamed));
+        if (isNamed && throttle.isDue(stranger.toString())) {
+            LOG.log(
+                    Level.WARNING,
+                    "replica {0}: ignores a stranger that calls itself replica {1}, at the address {2}. {3}, and the id of"
+                            + " this cell is {4}. Correct the addresses in the cell file that lists the wrong machine. See"
+                            + " docs/running/cell-id.md",
+                    self,
+                    sender.replica(),
+                    address,
+                    origin(other),
+                    text(own));
+        }
+    }
+
+    /** The strangers that were heard lately. */
+    synchronized List<Stranger> named(long nowMs) {
+        forgetOld(nowMs);
+        return seen.values().stream()
+                .filter(Seen::isNamed)
+                .map(Seen::stranger)
+                .distinct()
+                .toList();
+    }
+
+    private void forgetOld(long nowMs) {
+        seen.values().removeIf(each -> nowMs - each.lastMs() >= (each.isNamed() ? FORGOTTEN_AFTER_MS : NAMED_AFTER_MS));
+    }
+
+    private static String text(CellId id) {
+        return id.isKnown() ? id.toString() : "none";
+    }
+
+    private static String origin(CellId id) {
+        if (id.isKnown()) {
+            return "It belongs to another cell, with the id " + id;
+        }
+        return id.equals(CellId.RESTORED)
+                ? "It has a restored backup"
+                : "It has no cell id and other data than that member";
+    }
+}
