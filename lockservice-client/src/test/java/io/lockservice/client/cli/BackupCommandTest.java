@@ -104,6 +104,36 @@ class BackupCommandTest {
     }
 
     @Test
+    void aDashGetsOnlyTheBackupAlsoAfterARetry() {
+        backups(exchange -> reply(exchange, REPORTED, askedRevisions.size() == 1 ? WRITING : SENDING + "backup"));
+
+        Ran ran = Ran.with(Map.of(), "", "--cell", url, "--json", "backup", "-");
+
+        assertEquals(0, ran.status(), ran::toString);
+        assertEquals("backup", ran.out());
+    }
+
+    @Test
+    void aDashGetsNoSecondAttemptOnceBytesHaveLeft() {
+        backups(exchange -> reply(exchange, REPORTED, SENDING + "bac"));
+
+        Ran ran = Ran.with(Map.of(), "", "--cell", url, "backup", "-");
+
+        assertEquals(3, ran.status(), ran::toString);
+        assertEquals("bac", ran.out());
+        assertTrue(ran.err().contains("discard the output"), ran::toString);
+    }
+
+    @Test
+    void commandsThatCannotUseAPipeRefuseADash() {
+        for (String command :
+                List.of("export /ls/local -", "import - /ls/local", "token ann --add-to -", "certs --dir -")) {
+            Ran.with(Map.of(), "", ("--cell " + url + " " + command).split(" ", -1))
+                    .failed(2, "./-");
+        }
+    }
+
+    @Test
     void aReplyThatIsTooShortIsNotKept() throws IOException {
         backups(exchange -> reply(exchange, REPORTED, SENDING + "bac"));
         run("--quiet").failed(3, "it sent 3 of 6 bytes");

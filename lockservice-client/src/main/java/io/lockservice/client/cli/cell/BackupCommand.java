@@ -9,6 +9,9 @@ import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.text.FileFailure;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -23,10 +26,10 @@ import picocli.CommandLine.Parameters;
                     + " If it takes long, standard error shows the progress. lockservice-server.jar restores backups.",
             "The download goes to lockctl-NUMBER.part. Only you can read the file. --timeout limits"
                     + " only the search for a replica. If that replica fails or is silent for 40 s, lockctl asks the"
-                    + " next one. It tries three times, or once for each address if that is more."
+                    + " next one. It tries three times, or once for each address if that is more. With -, it fails instead once bytes have left."
         })
 public final class BackupCommand extends CellCommand {
-    @Parameters(index = "0", paramLabel = "FILE", description = "the file to write")
+    @Parameters(index = "0", paramLabel = "FILE", description = "the file to write, or - for standard output")
     private Path file = Path.of("");
 
     @Option(names = "--quiet", description = "does not show the progress")
@@ -38,12 +41,18 @@ public final class BackupCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
+        if (file.toString().equals("-")) {
+            return toStandardOutput(client);
+        }
         Path target = target();
         long bytes;
         // With --json, a program may read standard error as one problem.
         try (UnfinishedFile part = new UnfinishedFile(target);
                 Progress progress = Progress.start(console(), client.loop(), quiet || shell().json())) {
-            bytes = new BackupDownload(shell(), client, progress).into(part.channel());
+            bytes = new BackupDownload(shell(), client, progress)
+                    .into(
+                            Channels.newOutputStream(part.channel()),
+                            failure -> part.channel().truncate(0));
             part.finish();
         } catch (IOException e) {
             throw notWritten(e);
@@ -55,6 +64,50 @@ public final class BackupCommand extends CellCommand {
                                 .put("bytes", bytes),
                         () -> console().line(file + "  " + bytes + " bytes"));
         return ExitStatus.DONE;
+    }
+
+    private int toStandardOutput(LockServiceClient client) throws InterruptedException {
+        if (console().showsOutput()) {
+            throw CommandFailure.usage("a backup is not for a terminal; add a pipe, or name a file");
+        }
+        Pipe pipe = new Pipe(console().out());
+        try (Progress progress = Progress.start(console(), client.loop(), quiet || shell().json())) {
+            new BackupDownload(shell(), client, progress).into(pipe, pipe::refuseIfUsed);
+            return ExitStatus.DONE;
+        } catch (IOException e) {
+            throw notWritten(e);
+        }
+    }
+
+    /** Standard output, which cannot take bytes back. */
+    private static final class Pipe extends OutputStream {
+        private final PrintStream out;
+        private boolean isUsed;
+
+        Pipe(PrintStream out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(int one) throws IOException {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int count) throws IOException {
+            isUsed = true;
+            out.write(bytes, from, count);
+            if (out.checkError()) {
+                throw new IOException("standard output is closed or full");
+            }
+        }
+
+        void refuseIfUsed(String failure) {
+            if (isUsed) {
+                throw CommandFailure.unreachable(
+                        "the backup is incomplete (" + failure + "); discard the output, and try again");
+            }
+        }
     }
 
     /** Returns the file to replace. If {@code file} is a symbolic link, that is its target. */

@@ -12,9 +12,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -64,18 +63,23 @@ final class BackupDownload {
         this.progress = progress;
     }
 
+    /** Empties the output after a failed attempt, or throws if that is too late. */
+    interface Rewind {
+        void after(String failure) throws IOException;
+    }
+
     /**
      * Writes the backup and returns its length.
      *
      * @throws IOException if {@code out} cannot be written
      * @throws CommandFailure if no replica gives a backup
      */
-    long into(FileChannel out) throws IOException, InterruptedException {
+    long into(OutputStream out, Rewind rewind) throws IOException, InterruptedException {
         long endNanos = client.loop().elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
 
         String noted = "";
         for (int attempts = 1; ; attempts++) {
-            out.truncate(0);
+
             try {
                 findReplica();
                 return download(out);
@@ -83,6 +87,7 @@ final class BackupDownload {
                 throw notWritten.getCause();
             } catch (IOException failed) {
                 String why = cell.replica() + ": " + TlsFailure.message(failed);
+                rewind.after(why);
                 // A replica that is busy is asked until the timeout is over, but one that fails is not asked again and
                 // again.
                 boolean isLate = attempts >= leastAttempts && client.loop().elapsedNanos() - endNanos >= 0;
@@ -107,7 +112,7 @@ final class BackupDownload {
         revision = shell.options().stale().isGiven() ? ofReplica : revision < 0 ? now : revision;
     }
 
-    private long download(FileChannel out) throws IOException, InterruptedException {
+    private long download(OutputStream out) throws IOException, InterruptedException {
         progress.at("waiting for the checkpoint", "");
         Operation request =
                 shell.options().stale().on(CellApi.downloadBackup(revision)).operation();
@@ -145,11 +150,11 @@ final class BackupDownload {
     }
 
     /** {@code length} is -1 if a proxy has removed it. */
-    private long copy(InputStream in, long length, FileChannel out) throws IOException {
+    private long copy(InputStream in, long length, OutputStream out) throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
         long bytes = 0;
         for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
-            write(ByteBuffer.wrap(chunk, 0, count), out);
+            write(chunk, count, out);
             bytes += count;
             progress.at("downloading", bytes / MB + (length < 0 ? "" : " of " + length / MB) + " MB");
         }
@@ -160,11 +165,9 @@ final class BackupDownload {
     }
 
     /** Throws an unchecked exception, because another replica does not help against a full disk here. */
-    private static void write(ByteBuffer bytes, FileChannel out) {
+    private static void write(byte[] bytes, int count, OutputStream out) {
         try {
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
+            out.write(bytes, 0, count);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

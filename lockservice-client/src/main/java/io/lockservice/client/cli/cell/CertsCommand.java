@@ -9,6 +9,7 @@ import io.lockservice.client.certs.CertificateFilesException;
 import io.lockservice.client.certs.Subject;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.NamedPath;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
 import java.nio.file.Path;
@@ -49,7 +50,11 @@ public final class CertsCommand implements Callable<Integer> {
 
     private final Shell shell;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "where the files are; default certs")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            converter = NamedPath.class,
+            description = "where the files are; default certs")
     private Path directory = Path.of("certs");
 
     @Option(

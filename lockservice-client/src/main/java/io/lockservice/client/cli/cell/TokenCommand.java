@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.StaticToken;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.NamedPath;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.text.FileFailure;
 import io.lockservice.text.SavedText;
@@ -38,6 +39,7 @@ public final class TokenCommand implements Callable<Integer> {
     @Option(
             names = "--add-to",
             paramLabel = "FILE",
+            converter = NamedPath.class,
             description = "adds the line with the hash to this file. Without it, the line is printed to standard error")
     private @Nullable Path file;
 

@@ -52,6 +52,11 @@ public record Console(
         }
     }
 
+    /** Whether standard output is a terminal. */
+    public boolean showsOutput() {
+        return out instanceof StandardOutput standard && standard.isTerminal();
+    }
+
     /** Prints a JSON value on one line to standard output. */
     public void json(JsonNode value) {
         out.println(ControlCharacters.escaped(value.toString()));

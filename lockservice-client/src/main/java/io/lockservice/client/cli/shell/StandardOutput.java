@@ -27,6 +27,15 @@ public final class StandardOutput extends PrintStream {
         return hasType("/dev/stdout", PIPE);
     }
 
+    /** Whether standard output is a character device other than {@code /dev/null}. */
+    boolean isTerminal() {
+        try {
+            return isDevice("/dev/stdout") && !Files.isSameFile(Path.of("/dev/stdout"), Path.of("/dev/null"));
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
     /** Whether {@code file} is a character device, as terminals are. */
     static boolean isDevice(String file) {
         return hasType(file, CHARACTER_DEVICE);

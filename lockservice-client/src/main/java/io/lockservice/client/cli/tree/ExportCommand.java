@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.Stat;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.NamedPath;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.text.FileFailure;
@@ -38,7 +39,11 @@ public final class ExportCommand extends CopyCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the directory in the cell")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "DIR", description = "the local directory; a new one is private to you")
+    @Parameters(
+            index = "1",
+            paramLabel = "DIR",
+            converter = NamedPath.class,
+            description = "the local directory; a new one is private to you")
     private Path given = Path.of("");
 
     public ExportCommand(Shell shell) {

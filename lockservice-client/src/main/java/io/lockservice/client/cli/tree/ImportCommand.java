@@ -15,6 +15,7 @@ import io.lockservice.client.calls.HistoryApi;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.NamedPath;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public final class ImportCommand extends CopyCommand {
 
     private static final int USUAL_CONTENT_BYTES = 256 << 10;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "the local directory")
+    @Parameters(index = "0", paramLabel = "DIR", converter = NamedPath.class, description = "the local directory")
     private Path given = Path.of("");
 
     @Parameters(
