@@ -13,6 +13,9 @@ public final class WireWriter {
     /** Extra space after a long field, so that a few short fields after it do not double the buffer. */
     private static final int SPARE_BYTES = 64;
 
+    /** No budget counts the buffers of writers, so one large file must not enlarge them for good. */
+    private static final int MOST_KEPT_BYTES = 2 << 20;
+
     private final boolean measures;
     private byte[] buffer;
     private int length;
@@ -70,10 +73,13 @@ public final class WireWriter {
         out.put(buffer, 0, length);
     }
 
-    /** Empties the writer and keeps its buffer for the next use. */
+    /** Empties the writer and keeps its buffer for the next use, unless that is large. */
     public void clear() {
         passed = 0;
         length = 0;
+        if (buffer.length > MOST_KEPT_BYTES) {
+            buffer = new byte[SPARE_BYTES];
+        }
     }
 
     /** One byte, such as a type tag or a version. */
@@ -167,7 +173,8 @@ public final class WireWriter {
         return value == null ? this : text(value);
     }
 
-    private void ensure(int more) {
+    /** Makes room for {@code more} bytes in one step. */
+    public void ensure(int more) {
         if (length + more <= buffer.length) {
             return;
         }

@@ -8,14 +8,23 @@ import io.lockservice.server.security.Exposure;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import io.lockservice.text.HostAddress;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What a start checks beyond the text of the configuration file, without the start. Writes nothing. */
 final class ConfigCheck {
     private static final Logger LOG = System.getLogger(ReplicaServer.class.getName());
+
+    /** A command also has the name of its file and its caller. */
+    private static final int COMMAND_EXTRA_BYTES = 64 << 10;
+
+    /** The heap must be so many times the longest request, which a replica copies for its log, its peers and its state. */
+    private static final int BODIES_IN_HEAP = 48;
 
     private ConfigCheck() {}
 
@@ -49,6 +58,8 @@ final class ConfigCheck {
     /** Logs what is allowed in the configuration, but probably a mistake. */
     static void warn(CellConfig config) {
         warnOfHosts(config);
+        sizeConflicts(config.settings(), Runtime.getRuntime().maxMemory())
+                .forEach(each -> LOG.log(Level.WARNING, each));
         if (config.settings().get(Setting.VERTX_EVENT_LOOPS) > 1) {
             LOG.log(
                     Level.WARNING,
@@ -71,5 +82,22 @@ final class ConfigCheck {
                         unreachable);
             }
         }
+    }
+
+    /** Says which settings allow a request that others have no room for. Released configurations must start, so these are only warnings. */
+    static List<String> sizeConflicts(Settings settings, long heapBytes) {
+        long bodyBytes = settings.get(Setting.HTTP_MAX_BODY_BYTES);
+        String allows = "http.maxBodyBytes allows requests of " + bodyBytes + " bytes, ";
+        List<String> conflicts = new ArrayList<>();
+        if (settings.get(Setting.PAXOS_QUEUED_BYTES) < bodyBytes + COMMAND_EXTRA_BYTES) {
+            conflicts.add(allows + "which do not fit into paxos.queuedBytes: raise that to "
+                    + (bodyBytes + COMMAND_EXTRA_BYTES));
+        }
+        if (heapBytes < BODIES_IN_HEAP * bodyBytes) {
+            conflicts.add(allows + "for which a heap of " + (heapBytes >> 20)
+                    + " MiB may have no room: lower it and files.maxContentBytes, or raise -Xmx above "
+                    + ((BODIES_IN_HEAP * bodyBytes) >> 20) + "m");
+        }
+        return conflicts;
     }
 }

@@ -10,6 +10,8 @@ import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.config.Invocation;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.server.tls.TestAuthority;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,5 +64,16 @@ final class ConfigCheckTest {
         String said = String.valueOf(assertThrows(ConfigException.class, () -> check(settings, "--replica", "1"))
                 .getMessage());
         assertTrue(said.contains(problem), said);
+    }
+
+    @Test
+    void namesTheSettingsThatHaveNoRoomForTheLongestRequest() {
+        Settings large = Settings.DEFAULT.with(Setting.HTTP_MAX_BODY_BYTES, 8 << 20);
+        assertEquals(List.of(), ConfigCheck.sizeConflicts(Settings.DEFAULT, 224 << 20));
+        assertEquals(List.of(), ConfigCheck.sizeConflicts(large, 512 << 20));
+
+        List<String> both = ConfigCheck.sizeConflicts(large.with(Setting.PAXOS_QUEUED_BYTES, 8 << 20), 256 << 20);
+        assertTrue(both.get(0).matches("http.maxBodyBytes .* paxos.queuedBytes.*"), both::toString);
+        assertTrue(both.get(1).matches("http.maxBodyBytes .* -Xmx.*"), both::toString);
     }
 }

@@ -137,12 +137,13 @@ public final class Values {
 
     /** Writes a file's content. */
     public static void content(WireWriter out, Content content) {
-        out.bytes(content.bytes());
+        out.number(content.length()).ensure(content.length());
+        content.forEachPiece(out::raw);
     }
 
     /** See {@link #content(WireWriter, Content)}. */
     public static Content content(WireReader in) {
-        return new Content(in.bytes());
+        return Content.inPieces(in.bytes());
     }
 
     static void condition(WireWriter out, Condition condition) {

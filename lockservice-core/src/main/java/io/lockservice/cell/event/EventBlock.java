@@ -1,6 +1,7 @@
 package io.lockservice.cell.event;
 
 import io.lockservice.api.Ledger;
+import io.lockservice.api.Pieces;
 import io.lockservice.api.Stat;
 import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.Event;
@@ -19,14 +20,16 @@ import org.jspecify.annotations.Nullable;
  * collector busy, although they are hardly ever read.
  */
 final class EventBlock {
-    private final byte[] bytes;
+    /** See {@link Pieces}. */
+    private final Object kept;
+
     private final int count;
     private final long sum;
     private final long weight;
     private final EventPosition last;
 
     private EventBlock(byte[] bytes, int count, long sum, long weight, EventPosition last) {
-        this.bytes = bytes;
+        this.kept = Pieces.of(bytes);
         this.count = count;
         this.sum = sum;
         this.last = last;
@@ -61,12 +64,12 @@ final class EventBlock {
 
     /** The encoded events. Checkpoints contain them, so the encoding must never change. Callers must not change the array. */
     byte[] bytes() {
-        return bytes;
+        return Pieces.joined(kept);
     }
 
     /** Decodes the events, in ascending order. */
     List<Event> events() {
-        WireReader in = new WireReader(bytes);
+        WireReader in = new WireReader(bytes());
         List<Event> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Event event = Values.event(in);

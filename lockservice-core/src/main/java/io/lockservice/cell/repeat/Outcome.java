@@ -1,5 +1,6 @@
 package io.lockservice.cell.repeat;
 
+import io.lockservice.api.Pieces;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.Fields;
@@ -31,7 +32,9 @@ public sealed interface Outcome {
      * every checkpoint writes it.
      */
     final class Final implements Outcome {
-        private final byte[] encoded;
+        /** See {@link Pieces}. */
+        private final Object encoded;
+
         private final long hash;
         private final long meaning;
 
@@ -39,7 +42,7 @@ public sealed interface Outcome {
         public Final(Reply reply, WireWriter scratch) {
             ReplyCodec.encode(reply, scratch);
             // The first byte is the format. Only the hash includes it.
-            encoded = scratch.bytesFrom(1);
+            encoded = Pieces.of(scratch.bytesFrom(1));
             hash = hashOf(scratch);
             if (reply instanceof Reply.Failed failed) {
                 ReplyCodec.encode(unworded(failed), scratch);
@@ -51,7 +54,7 @@ public sealed interface Outcome {
 
         /** Decodes the reply. */
         public Reply reply() {
-            return ReplyCodec.readReply(new WireReader(encoded));
+            return ReplyCodec.readReply(new WireReader(Pieces.joined(encoded)));
         }
 
         @Override
@@ -66,7 +69,7 @@ public sealed interface Outcome {
 
         @Override
         public int heapBytes() {
-            return 50 + encoded.length;
+            return 50 + Pieces.length(encoded);
         }
     }
 
@@ -96,7 +99,7 @@ public sealed interface Outcome {
     /** Writes an outcome as part of a record. */
     static void write(WireWriter out, Outcome outcome) {
         if (outcome instanceof Final known) {
-            out.tag(1).raw(known.encoded);
+            out.tag(1).raw(Pieces.joined(known.encoded));
         } else if (outcome instanceof Open open) {
             out.tag(2).number(open.ticket());
         } else {

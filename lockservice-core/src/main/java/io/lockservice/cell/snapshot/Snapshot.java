@@ -139,6 +139,11 @@ public final class Snapshot implements StateSnapshot {
     }
 
     @Override
+    public long heapLimitBytes() {
+        return heapLimitBytes;
+    }
+
+    @Override
     public String toString() {
         return "Snapshot[revision " + counters.revision() + ", digest " + Long.toHexString(digest) + "]";
     }

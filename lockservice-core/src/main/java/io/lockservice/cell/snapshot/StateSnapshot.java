@@ -21,4 +21,9 @@ public interface StateSnapshot {
 
     /** The epoch at that moment. */
     long epoch();
+
+    /** The limit for the state that the smallest heap of the cell has set, or 0 if there is none. */
+    default long heapLimitBytes() {
+        return 0;
+    }
 }

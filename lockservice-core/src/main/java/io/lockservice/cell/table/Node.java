@@ -314,7 +314,7 @@ public record Node(
         if (before == null) {
             return heapBytes(name, content) + textBytes() + lock.fixedBytes();
         }
-        long ofContent = content.bytes() == before.content.bytes()
+        long ofContent = content.sharesBytesWith(before.content)
                 ? 0
                 : heapBytes(name, content) - heapBytes(name, before.content);
         return ofContent + textBytes() - before.textBytes() + lock.fixedBytes() - before.lock.fixedBytes();

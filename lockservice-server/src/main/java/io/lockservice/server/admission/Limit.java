@@ -1,5 +1,6 @@
 package io.lockservice.server.admission;
 
+import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
 import static io.lockservice.settings.Setting.HTTP_MAX_CONNECTIONS;
 import static io.lockservice.settings.Setting.QUOTAS_WATCHES;
 
@@ -7,6 +8,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Settings;
+import io.lockservice.share.FairLimiter;
 
 /** What the clients of all ports share at one replica. {@code /v1/quotas} lists each limit, and the log says who reaches it. */
 public enum Limit {
@@ -54,6 +56,9 @@ public enum Limit {
 
     private static final int MOST_CHECK_CONNECTIONS = 2_000;
 
+    /** At least what the target and the headers of a request count, with the objects of each header. */
+    private static final int LONGEST_HEAD_BYTES = 512 << 10;
+
     private final String key;
 
     @SuppressWarnings("ImmutableEnumChecker") // A record of texts.
@@ -89,7 +94,11 @@ public enum Limit {
             case WATCHES -> settings.get(QUOTAS_WATCHES);
             case WATCH_BYTES -> heap.watchBytes();
             case HEAD_BYTES -> heap.headBytes();
-            case BODY_BYTES -> heap.bodyBytes();
+            // A body takes its room bit by bit, so the longest request must fit into the share of one tenant.
+            case BODY_BYTES -> {
+                long longest = settings.get(HTTP_MAX_BODY_BYTES) + LONGEST_HEAD_BYTES;
+                yield Math.max(heap.bodyBytes(), longest + FairLimiter.leftBy(longest));
+            }
             case PAUSED_BYTES -> 2 * heap.bodyBytes();
             case CHANNEL_REQUEST_BYTES -> heap.channelRequestBytes();
             case CHANNEL_KEEP_ALIVE_BYTES -> heap.channelKeepAliveBytes();

@@ -34,45 +34,44 @@ import org.mapdb.Serializer;
 final class CheckpointFile {
     private static final String RECORDS = "records";
 
-    /** MapDB's default for the number of keys in a node of its tree. The bulk loader fills three quarters of each node. */
-    private static final int WIDE_NODE_KEYS = 32;
-
-    static final int NARROW_NODE_KEYS = 4;
+    /** A node of MapDB's tree has room for 32 keys, and the bulk loader fills three quarters of it. */
+    private static final int NODE_KEYS = 24;
 
     private CheckpointFile() {}
 
     /**
      * Writes {@code checkpoint} to {@code file}, which must not exist. On return the content is durable, but the name of the file is not.
      *
-     * <p>Starts again with narrow nodes if large records follow each other. MapDB writes and reads a node as one array, and a full heap
-     * may have no contiguous space for a wide node of large records. Narrow nodes are slower for small records.
+     * <p>Starts again with the values outside the nodes if records are large. MapDB writes and reads a node as one array, for which a full
+     * heap may have no space. Values outside are slower for small records.
      */
     static CheckpointName write(Path file, String cell, Checkpoint checkpoint, CheckpointWork work) throws IOException {
         try {
-            return write(file, cell, checkpoint, work, WIDE_NODE_KEYS);
+            return write(file, cell, checkpoint, work, false);
         } catch (NodeTooLargeException tooLarge) {
             Files.delete(file);
             work.startsAgain();
-            return write(file, cell, checkpoint, work, NARROW_NODE_KEYS);
+            return write(file, cell, checkpoint, work, true);
         }
     }
 
-    /** Writes a tree whose nodes have room for {@code nodeKeys} keys. */
-    static CheckpointName write(Path file, String cell, Checkpoint checkpoint, CheckpointWork work, int nodeKeys)
+    /** Writes a tree with its values in the nodes, or outside them. */
+    static CheckpointName write(
+            Path file, String cell, Checkpoint checkpoint, CheckpointWork work, boolean valuesOutside)
             throws IOException {
-        WideNodeLimit limit = new WideNodeLimit();
+        NodeLimit limit = new NodeLimit(checkpoint.state().heapLimitBytes());
         try (FileChannel channel = PrivateFiles.open(
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             PagedVolume volume = new PagedVolume(file, channel, false);
             inMapDb(() -> {
                 try (DB db = DBMaker.volumeDB(volume, false).make()) {
-                    DB.TreeMapSink<byte[], byte[]> sink = db.treeMap(RECORDS)
+                    DB.TreeMapMaker<byte[], byte[]> tree = db.treeMap(RECORDS)
                             .keySerializer(Serializer.BYTE_ARRAY)
-                            .valueSerializer(Serializer.BYTE_ARRAY)
-                            .maxNodeSize(nodeKeys)
-                            .createFromSink();
+                            .valueSerializer(Serializer.BYTE_ARRAY);
+                    DB.TreeMapSink<byte[], byte[]> sink =
+                            (valuesOutside ? tree.valuesOutsideNodesEnable() : tree).createFromSink();
                     CheckpointCodec.write(cell, checkpoint, (key, value) -> {
-                        if (nodeKeys == WIDE_NODE_KEYS) {
+                        if (!valuesOutside) {
                             limit.add(key.length + value.length);
                         }
                         sink.put(key, value);
@@ -239,21 +238,27 @@ final class CheckpointFile {
         return new CheckpointName(trailer.slot(), trailer.fileBytes(), trailer.fileHash());
     }
 
-    /** Adds up as many of the latest records as a wide node holds, and throws if they are too large for one node. */
-    private static final class WideNodeLimit {
+    /** Adds up as many of the latest records as a node holds, and throws if they are too large for one node. */
+    private static final class NodeLimit {
         /** Grows with the heap, so that a large state is rarely written twice. Writing a node takes about three times its size. */
         private static final long MAX_BYTES =
                 Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64);
 
-        private final int[] latestBytes = new int[WIDE_NODE_KEYS * 3 / 4];
+        private final int[] latestBytes = new int[NODE_KEYS];
+        private final long mostBytes;
         private int oldest;
         private long totalBytes;
+
+        /** The member with the smallest heap must read the file too. That heap has set {@code stateLimitBytes}, unless it is 0. */
+        NodeLimit(long stateLimitBytes) {
+            mostBytes = stateLimitBytes == 0 ? MAX_BYTES : Math.min(MAX_BYTES, stateLimitBytes / 20);
+        }
 
         void add(int recordBytes) {
             totalBytes += recordBytes - latestBytes[oldest];
             latestBytes[oldest] = recordBytes;
             oldest = (oldest + 1) % latestBytes.length;
-            if (totalBytes > MAX_BYTES) {
+            if (totalBytes > mostBytes) {
                 throw new NodeTooLargeException();
             }
         }

@@ -10,15 +10,15 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tree inside a checkpoint. {@code SmallHeapTest} shows that large records get narrow nodes. */
+/** The tree inside a checkpoint. {@code SmallHeapTest} shows that large records go outside the nodes. */
 final class CheckpointFileTest {
     /** Reading back compares the digest, so it finds a missing record. */
     @Test
-    void aTreeOfNarrowNodesHasAllRecordsWhereverItsLastNodeEnds(@TempDir Path directory) throws IOException {
+    void aTreeWithValuesOutsideHasAllRecordsWhereverItsLastNodeEnds(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("checkpoint");
         for (int files = 0; files < 40; files++) {
             CheckpointWork work = CheckpointWork.hurried();
-            var written = CheckpointFile.write(file, CELL, checkpoint(1, files), work, CheckpointFile.NARROW_NODE_KEYS);
+            var written = CheckpointFile.write(file, CELL, checkpoint(1, files), work, true);
             assertEquals(written, CheckpointFile.readBack(file, CELL, work));
             Files.delete(file);
         }
