@@ -97,6 +97,17 @@ groups:
           summary: 'The state of cell {{ $labels.cell }} takes {{ $value | humanizePercentage }} of the limit of replica {{ $labels.replica }}'
           runbook_url: docs/running/troubleshooting.md#heap-full
 
+      - alert: LockserviceBackupOld
+        # Only a replica that has led knows of backups. The age also shows a disk that hangs.
+        expr: |
+          time() - max by (job, cell) (lockservice_backup_last_success_seconds)
+            > 1.5 * max by (job, cell) (lockservice_backup_period_seconds)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The scheduled backup of cell {{ $labels.cell }} is overdue'
+          runbook_url: docs/running/backup.md#schedule-backups
+
       - alert: LockserviceRequestsFail
         expr: |
           sum by (job, cell) (rate(lockservice_http_requests_seconds_count{status="5xx"}[2m]))

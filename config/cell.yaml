@@ -224,6 +224,9 @@ checkpoint:
   # [0 to 1000000000] A replica that lags fetches a fresh checkpoint from a follower if it lacks this many commands, and one more
   # for each KiB of the state. With 0 it fetches one only if the log of the others is gone, and writes none for them.
   catchUpCommands: 10000
+  # [0 to 2592000000] Checkpoints and journal files that the replica no longer needs stay this long in the directory `past`, so that
+  # you can get an earlier state back. They go sooner if the disk needs the room. With 0 they go at once.
+  pastMs: 3600000
 
 digest:
   # [100 to 1000000000] The replicas compare their states each time the log has grown by this many slots. A replica whose

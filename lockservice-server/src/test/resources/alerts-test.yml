@@ -33,6 +33,20 @@ tests:
     promql_expr_test:
       - {expr: ALERTS, eval_time: 15m, exp_samples: []}
 
+  - name: backups stop in cell a, go on at one replica of b, and are off in c
+    interval: 1m
+    input_series:
+      - {series: 'lockservice_backup_period_seconds{cell="a",replica="1"}', values: 60x30}
+      - {series: 'lockservice_backup_last_success_seconds{cell="a",replica="1"}', values: 0x30}
+      - {series: 'lockservice_backup_period_seconds{cell="b",replica="1"}', values: 60x30}
+      - {series: 'lockservice_backup_last_success_seconds{cell="b",replica="1"}', values: 0x30}
+      - {series: 'lockservice_backup_last_success_seconds{cell="b",replica="2"}', values: 0+60x30}
+      - {series: 'lockservice_backup_last_success_seconds{cell="c",replica="1"}', values: 0x30}
+    promql_expr_test:
+      - expr: count by (alertname, cell) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="LockserviceBackupOld",cell="a"}', value: 1}]
+
   - name: a cell with one replica has no spare on purpose
     interval: 10s
     input_series:

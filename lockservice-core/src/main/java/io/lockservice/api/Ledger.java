@@ -34,6 +34,9 @@ public record Ledger(
     /** The same for a node at or below {@link Name#ZNODES}, whose attributes have its ACL. */
     public static final int MAX_ZNODE_ATTRIBUTE_CHARS = 65_536;
 
+    /** The attribute that has the ACL of a znode. */
+    public static final String ZNODE_ACL = "zookeeper.acl";
+
     /** The ledger of a new node. */
     public static Ledger created(long instance, boolean untilEmpty, Map<String, String> attributes) {
         return new Ledger(instance, instance, 0, 0, 0, untilEmpty, changed(Map.of(), attributes));
@@ -85,6 +88,18 @@ public record Ledger(
                 childrenCreated,
                 untilEmpty,
                 changed(attributes, changes));
+    }
+
+    /** The ledger with at least these counts. */
+    public Ledger raisedTo(long writes, long children) {
+        return new Ledger(
+                contentRevision,
+                childRevision,
+                Math.max(contentWrites, writes),
+                attributeWrites,
+                Math.max(childrenCreated, children),
+                untilEmpty,
+                attributes);
     }
 
     /** The ledger after a restore, which has raised all revisions to {@code revision}. */

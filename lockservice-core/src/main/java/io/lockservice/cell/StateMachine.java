@@ -16,6 +16,7 @@ import io.lockservice.api.event.SessionEvent;
 import io.lockservice.api.history.HistoryRule;
 import io.lockservice.cell.acl.AclFiles;
 import io.lockservice.cell.acl.EntryPoints;
+import io.lockservice.cell.acl.ExposedZnodes;
 import io.lockservice.cell.acl.ReplyRedactor;
 import io.lockservice.cell.acl.Rights;
 import io.lockservice.cell.command.Applied;
@@ -243,6 +244,11 @@ public final class StateMachine {
     /** Whether {@code principal} may see the event. */
     public boolean mayRead(Event event, String principal) {
         return rights.maySee(event, principal);
+    }
+
+    /** See {@link ExposedZnodes#in}. */
+    public List<Name> exposedZnodes(@Nullable Name after, @Nullable Name last) {
+        return ExposedZnodes.in(state, after, last);
     }
 
     /** See {@link EntryPoints}. */

@@ -48,6 +48,7 @@ public enum Setting {
     CHECKPOINT_SLOTS("checkpoint.slots", 1_000_000, 100, 1_000_000_000_000L),
     CHECKPOINT_CATCH_UP_COMMANDS("checkpoint.catchUpCommands", 10_000, 0, 1_000_000_000),
 
+    CHECKPOINT_PAST_MS("checkpoint.pastMs", 3_600_000, 0, 2_592_000_000L),
     DIGEST_EVERY_SLOTS("digest.everySlots", 10_000, 100, 1_000_000_000),
 
     DISK_LOW_BYTES("disk.lowBytes", 128 * Size.MIB, 16 * Size.MIB, Size.TIB),

@@ -1,6 +1,7 @@
 package io.lockservice.server;
 
 import io.lockservice.server.backup.OfflineBackup;
+import io.lockservice.server.backup.PipedBackup;
 import io.lockservice.server.backup.Restoration;
 import io.lockservice.server.config.CommandLine;
 import io.lockservice.server.config.ConfigException;
@@ -116,7 +117,18 @@ public final class Main {
 
     private static ExitStatus backUp(Invocation.Backup asked, PrintStream out) {
         try {
-            OfflineBackup.run(asked, out::println);
+            Path to = asked.to();
+            if (to == null || !PipedBackup.isMeantBy(to)) {
+                OfflineBackup.run(asked, out::println);
+                return ExitStatus.DONE;
+            }
+            try (PipedBackup piped = new PipedBackup()) {
+                OfflineBackup.run(
+                        new Invocation.Backup(
+                                asked.data(), piped.file(), asked.beforeSlot(), asked.beforeTime(), asked.config()),
+                        line -> System.err.println(line.replace(piped.file().toString(), "the backup")));
+                piped.send(out);
+            }
             return ExitStatus.DONE;
         } catch (IOException | RuntimeException | OutOfMemoryError refused) {
             System.err.println(ControlCharacters.escaped("cannot back up: " + Ending.reason(refused)));
@@ -125,13 +137,14 @@ public final class Main {
     }
 
     private static ExitStatus restore(Invocation.Restore asked, PrintStream out) {
-        try {
+        try (PipedBackup piped = PipedBackup.isMeantBy(asked.from()) ? new PipedBackup() : null) {
+            Path from = piped == null ? asked.from() : piped.receive(System.in);
             long nowMs = System.currentTimeMillis();
-            Restoration.of(asked.from(), asked.config(), asked.replicaId(), asked.data(), nowMs, System.err::println)
+            Restoration.of(from, asked.config(), asked.replicaId(), asked.data(), nowMs, System.err::println)
                     .lines()
                     .forEach(out::println);
             return ExitStatus.DONE;
-        } catch (IOException | RuntimeException refused) {
+        } catch (IOException | RuntimeException | OutOfMemoryError refused) {
             System.err.println("cannot restore: " + Ending.reason(refused));
             return ExitStatus.FAILED;
         }

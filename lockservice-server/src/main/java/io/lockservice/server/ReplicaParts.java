@@ -2,9 +2,12 @@ package io.lockservice.server;
 
 import static io.lockservice.settings.Setting.AUDIT_FILES;
 import static io.lockservice.settings.Setting.AUDIT_FILE_BYTES;
+import static io.lockservice.settings.Setting.BACKUP_EVERY_MS;
+import static io.lockservice.settings.Setting.CHECKPOINT_PAST_MS;
 import static io.lockservice.settings.Setting.DISK_LOW_BYTES;
 import static io.lockservice.settings.Setting.DISK_RESERVE_BYTES;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
+import static io.lockservice.settings.Setting.JOURNAL_SEGMENT_BYTES;
 
 import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
@@ -29,6 +32,7 @@ import io.lockservice.server.storage.DiskLimits;
 import io.lockservice.server.storage.DiskWatch;
 import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.GrantedLeases;
+import io.lockservice.server.storage.PastFiles;
 import io.lockservice.server.storage.ReplicaDisk;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.checkpoint.CheckpointWriter;
@@ -85,6 +89,13 @@ record ReplicaParts(
         RecoveredData data = RecoveredData.read(config, directory);
         CheckpointStore.Recovered recovered = data.checkpoints();
         SegmentedJournal journal = data.journal();
+        PastFiles past = new PastFiles(
+                directory.path(),
+                config.settings().get(CHECKPOINT_PAST_MS),
+                config.settings().get(JOURNAL_SEGMENT_BYTES),
+                InstantSource.system());
+        journal.offerDroppedTo(past::keep);
+        data.store().offerDroppedTo(past::keep);
         GrantedLeases leases = data.leases();
         Replica replica = new Replica(
                 config.replicaSettings(
@@ -138,11 +149,12 @@ record ReplicaParts(
                 state,
                 cause -> failed(cause, bus.vertx(), directory, audit, onFailure));
         ScheduledBackups backups = new ScheduledBackups(config, member.id(), driver);
+        driver.alsoWarnOf(backups::warning);
         DiskWatch watch = new DiskWatch(
                 "replica " + member.id(),
                 new DiskLimits(
                         config.settings().get(DISK_LOW_BYTES), config.settings().getInt(DISK_RESERVE_BYTES)),
-                new ReplicaDisk(directory.path(), journal, checkpoints),
+                new ReplicaDisk(directory.path(), journal, checkpoints, past),
                 onLoop,
                 driver::diskRoom,
                 driver::spareRoom);
@@ -151,6 +163,8 @@ record ReplicaParts(
                 driver::status,
                 writer::counters,
                 checkpoints::counters,
+                backups::status,
+                config.backupDirectory() == null ? 0 : config.settings().get(BACKUP_EVERY_MS),
                 bus::status,
                 () -> tls == null ? null : tls.start(),
                 () -> tls == null ? null : tls.end(),

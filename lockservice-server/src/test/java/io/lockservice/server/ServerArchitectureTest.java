@@ -192,6 +192,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule METRICS = only(
             "metrics",
+            "server.backup..",
             "settings..",
             "api..",
             "request..",

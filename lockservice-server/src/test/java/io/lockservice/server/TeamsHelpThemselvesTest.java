@@ -127,4 +127,33 @@ final class TeamsHelpThemselvesTest {
         cell.must("web", "DELETE", path, "");
         cell.must("deploy", "PUT", path, body, cell.session("deploy"));
     }
+
+    @Test
+    void theCheckWarnsOfProtectedZnodesUntilARuleClosesThem() {
+        cell.must(OPERATOR, "PUT", "/v1/files/ls/local/zookeeper/zookeeper/open?parents=true", "");
+        createZnode("zookeeper/config", "1=world:anyone r:world:anyone");
+        assertFalse(aclWarnings().contains("znodes-open"));
+
+        createZnode("readable", "1=world:anyone r:world:anyone");
+        createZnode("secret", "1=sasl:app r:sasl:app");
+        assertTrue(aclWarnings().contains("/readable' and 1 more"));
+        cell.must(OPERATOR, "PUT", "/v1/acl-rules/ls/local/zookeeper", "{\"write\":\"a\"}");
+        assertTrue(aclWarnings().contains("/secret', because"));
+        cell.must(OPERATOR, "PUT", "/v1/acl-rules/ls/local/zookeeper", "{\"read\":\"a\",\"write\":\"a\"}");
+        assertFalse(aclWarnings().contains("znodes-open"));
+        refusal("other", "GET", "/v1/files/ls/local/zookeeper/secret");
+    }
+
+    private static void createZnode(String path, String acl) {
+        cell.must(
+                OPERATOR,
+                "POST",
+                "/v1/txn",
+                "{\"then\":[{\"op\":\"create\",\"name\":\"/ls/local/zookeeper/" + path
+                        + "\",\"attributes\":{\"zookeeper.acl\":\"" + acl + "\"}}]}");
+    }
+
+    private static String aclWarnings() {
+        return get(OPERATOR, "/v1/acl-check").getJsonArray("warnings").encode();
+    }
 }

@@ -19,8 +19,8 @@ public record BackupStatus(long lastSuccessUnixMs, int failures, String problem)
         return new BackupStatus(lastSuccessUnixMs, failures + 1, reason);
     }
 
-    /** The newest backup in the directory was taken at {@code unixMs}. Keeps the failures since then. */
+    /** The newest backup in the directory was taken at {@code unixMs}. Keeps the failures, unless that backup is news. */
     BackupStatus found(long unixMs) {
-        return new BackupStatus(unixMs, failures, problem);
+        return unixMs > lastSuccessUnixMs ? succeeded(unixMs) : new BackupStatus(unixMs, failures, problem);
     }
 }

@@ -30,7 +30,7 @@ final class LoggedWrites {
     /** Without a state, these tell a new write from a chunk of an earlier one. */
     private final Set<RequestId> notApplied = new HashSet<>();
 
-    /** Null after a command has thrown. */
+    /** Null after a command has thrown, and between two parts of the log. */
     private @Nullable StateMachine state;
 
     private long timeMs;
@@ -50,6 +50,7 @@ final class LoggedWrites {
         List<LogEntry> undecided = List.of();
         for (long slot : data.startSlots()) {
             // A later checkpoint is needed only where the log does not lead to it.
+            writes.state = null; // The heap needs its room for the next one.
             RestoredCheckpoint start = slot > writes.lastSlot ? data.stateAfter(slot) : null;
             if (start != null) {
                 writes.continueAfter(start);

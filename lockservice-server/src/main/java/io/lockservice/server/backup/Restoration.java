@@ -135,7 +135,7 @@ public record Restoration(List<String> lines) {
         List<String> lines = new ArrayList<>();
         lines.add("Cell '" + config.cell() + "' as of revision " + backup.revision() + " and epoch " + backup.epoch()
                 + " is restored in " + data + " for replica " + replicaId + ".");
-        lines.add("So that no number is issued twice, these numbers continue above the value for "
+        lines.add("So that none of them is issued twice, these numbers continue above the value for "
                 + Instant.ofEpochMilli(nowUnixMs)
                 + ", the time of this machine. If it is wrong, delete the directory, set the clock and restore again:");
         for (StateFromBackup.Rise rise : initial.rises()) {
@@ -144,6 +144,9 @@ public record Restoration(List<String> lines) {
         }
         lines.add("  every node's instance and generations: -> "
                 + initial.checkpoint().slot() + "; no older ETag or sequencer is valid");
+        lines.add(
+                "These continue from the backup, and can repeat: the numbers in sequential names, and the counts of ledgers,"
+                        + " which are the version, cversion and aversion of a znode.");
         lines.add("Sessions that were open in the backup and have ended: " + initial.endedSessions()
                 + "; locks that they held or waited for and that are free: " + initial.freedLocks() + ".");
         lines.add(

@@ -52,6 +52,9 @@ public final class ScheduledBackups implements AutoCloseable {
     /** Whether a checkpoint was requested and has not arrived yet. */
     private boolean underWay;
 
+    /** Since when this waits for a checkpoint or for the directory, or null if it does not. */
+    private volatile @Nullable Long busySinceNanos;
+
     private boolean resting;
     private long restsUntilNanos;
 
@@ -119,6 +122,21 @@ public final class ScheduledBackups implements AutoCloseable {
         return status;
     }
 
+    /** What an operator must know of the leader's backups, or an empty text. It names no path, because anybody may read it. Any thread. */
+    public String warning() {
+        Long since = busySinceNanos;
+        if (replica.status().leader() != replicaId) {
+            return "";
+        } else if (status.failures() > 0) {
+            return "The last scheduled backup has failed: the log of this replica says why";
+        }
+        return since != null
+                        && TimeUnit.NANOSECONDS.toMillis(clocks.nanos().getAsLong() - since)
+                                > settings.get(BACKUP_EVERY_MS)
+                ? "A scheduled backup takes longer than backup.everyMs: check the disk of backup.directory"
+                : "";
+    }
+
     /** Requests a checkpoint if a backup is due. {@code one} then runs the copy. */
     void look(BackupDirectory target, Executor one) {
         ReplicaStatus now = replica.status();
@@ -128,10 +146,13 @@ public final class ScheduledBackups implements AutoCloseable {
                 || (resting && clocks.nanos().getAsLong() - restsUntilNanos < 0)) {
             return;
         }
+        busySinceNanos = clocks.nanos().getAsLong();
         try {
             if (isDue(target, now.revision())) {
                 underWay = true;
                 replica.checkpoint(now.revision(), stored -> one.execute(() -> write(target, stored)));
+            } else {
+                busySinceNanos = null;
             }
         } catch (IOException | RuntimeException failed) {
             failed(failed);
@@ -145,9 +166,13 @@ public final class ScheduledBackups implements AutoCloseable {
             return true;
         }
         long takenMs = all.get(all.size() - 1).takenAt().toEpochMilli();
-        status = status.found(takenMs);
+
         long ageMs = clocks.unixMs().getAsLong() - takenMs;
-        return ageMs >= settings.get(BACKUP_EVERY_MS) || ageMs < -settings.get(BACKUP_EVERY_MS);
+        if (ageMs < -settings.get(BACKUP_EVERY_MS)) {
+            return true;
+        }
+        status = status.found(takenMs);
+        return ageMs >= settings.get(BACKUP_EVERY_MS);
     }
 
     private void write(BackupDirectory target, CheckpointStorage.@Nullable Stored stored) {
@@ -188,6 +213,7 @@ public final class ScheduledBackups implements AutoCloseable {
     }
 
     private void rest(long forMs) {
+        busySinceNanos = null;
         resting = true;
         restsUntilNanos = clocks.nanos().getAsLong() + TimeUnit.MILLISECONDS.toNanos(forMs);
     }

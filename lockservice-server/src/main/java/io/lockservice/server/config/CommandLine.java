@@ -174,7 +174,7 @@ public final class CommandLine {
                         + " that it leaves out. By default it ends before the first command that cannot be applied, or with"
                         + " the log. Does not change the directory. Exit status: 0 done, 1 refused, 2 usage.",
                 option("--data", "DIR", Path.class, "the replica's data directory"),
-                option("--to", "FILE", Path.class, "the backup, a new file"),
+                option("--to", "FILE", Path.class, "the backup: a new file, or - for standard output"),
                 option("--before-slot", "SLOT", Long.class, "leave out this slot and all later ones"),
                 option(
                         "--before-time",
@@ -190,7 +190,7 @@ public final class CommandLine {
                 RESTORE,
                 "Creates the data directory of one replica from a backup. A new cell then continues from"
                         + " that backup. Exit status: 0 done, 1 damaged or refused, 2 usage.",
-                option("--from", "CHECKPOINT", Path.class, "the backup"),
+                option("--from", "CHECKPOINT", Path.class, "the backup, or - for standard input"),
                 option("--data", "DIR", Path.class, "a directory that is empty or does not exist"),
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
                 option("--replica", "ID", Integer.class, "which replica of the file starts from the backup"));

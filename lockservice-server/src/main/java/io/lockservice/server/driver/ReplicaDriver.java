@@ -47,6 +47,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final EventCallbacks watches = new EventCallbacks();
     private final RevisionWaits revisionWaits = new RevisionWaits();
     private Runnable afterStep = () -> {};
+    private volatile Supplier<String> otherWarning = () -> "";
     private final NewestEvents newestEvents = new NewestEvents();
     private Consumer<List<String>> sessionsEnded = sessions -> {};
     private List<Input> inbox = new ArrayList<>();
@@ -415,6 +417,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
+    public List<Name> exposedZnodes(@Nullable Name after, @Nullable Name last) {
+        return replica.state().exposedZnodes(after, last);
+    }
+
+    @Override
     public boolean mayRead(Event event, String principal) {
         return !hasHadAcls || replica.state().mayRead(event, principal);
     }
@@ -473,9 +480,15 @@ public final class ReplicaDriver implements ReplicaCalls {
                         differences.warning(),
                         diskWarning(),
                         clockWarning(),
+                        otherWarning.get(),
                         status.heap().isNearlyFull() ? heapWarning() : "")
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining(". "));
+    }
+
+    /** Sets the one further source of {@link #warning}. Any thread may ask it. */
+    public void alsoWarnOf(Supplier<String> source) {
+        otherWarning = source;
     }
 
     private String clockWarning() {

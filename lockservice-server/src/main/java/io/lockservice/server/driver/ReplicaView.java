@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * What a port may learn of its replica without a call of a client.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #inspect}, {@link #mayRead},
- * {@link #entryPoints}, {@link #contentOf}, {@link #originOf}, {@link #sizeOf}, {@link #newestEvents}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * {@link #entryPoints}, {@link #exposedZnodes}, {@link #contentOf}, {@link #originOf}, {@link #sizeOf}, {@link #newestEvents}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaView {
     /** Reads the state of this replica with all rights. Null if the read has to wait for a large change. */
@@ -53,6 +53,11 @@ public interface ReplicaView {
 
     /** The names at which {@code principal} can begin to look around, by this replica's state. */
     default List<Name> entryPoints(String principal) {
+        return List.of();
+    }
+
+    /** The protected znodes that every HTTP caller can reach, among the nodes of one page of ACLs. */
+    default List<Name> exposedZnodes(@Nullable Name after, @Nullable Name last) {
         return List.of();
     }
 

@@ -77,7 +77,8 @@ final class Routes {
         var instances = new InstanceWrites(view, settings.cell(), settings.checkNetworks());
         var drains = new Drains(view);
         var discovery = new DiscoveryResource(view);
-        var aclCheck = new AclCheckResource(admission.authenticator(), settings.replica(), admission.anonymous());
+        var aclCheck = new AclCheckResource(
+                admission.authenticator(), settings.replica(), admission.anonymous(), server.replica());
         var cell = new CellResource(
                 settings.cell(),
                 settings.version(),

@@ -70,6 +70,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         StateMeters.add(register, sources.replica());
         StorageMeters.addJournal(register, sources.journal());
         StorageMeters.addCheckpoints(register, sources.checkpoints());
+        StorageMeters.addBackups(register, sources.backups(), sources.backupEveryMs());
         register.counter(
                 "lockservice.bus.damaged",
                 "messages",

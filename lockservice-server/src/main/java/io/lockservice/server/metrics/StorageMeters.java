@@ -1,5 +1,6 @@
 package io.lockservice.server.metrics;
 
+import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.storage.checkpoint.CheckpointCounters;
 import io.lockservice.server.storage.journal.JournalCounters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -7,7 +8,7 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import java.util.function.Supplier;
 
-/** Metrics of this replica's journal and checkpoints. */
+/** Metrics of this replica's journal, checkpoints and scheduled backups. */
 final class StorageMeters {
     private StorageMeters() {}
 
@@ -68,5 +69,23 @@ final class StorageMeters {
                 "checkpoints",
                 "Checkpoints that were fetched from a peer because the log no longer went back so far",
                 () -> checkpoints.get().fetched());
+    }
+
+    static void addBackups(MeterRegistrar register, Supplier<BackupStatus> backups, long everyMs) {
+        register.gauge(
+                "lockservice.backup.period",
+                MeterRegistrar.SECONDS,
+                "Time between two scheduled backups; NaN if there are none",
+                () -> everyMs == 0 ? Double.NaN : everyMs / 1e3);
+        register.gauge(
+                "lockservice.backup.last.success",
+                MeterRegistrar.SECONDS,
+                "When the newest scheduled backup that this replica knows was taken, in seconds since 1970; 0 if it knows none",
+                () -> backups.get().lastSuccessUnixMs() / 1e3);
+        register.gauge(
+                "lockservice.backup.failures",
+                "attempts",
+                "Failed attempts of this replica since that backup",
+                () -> backups.get().failures());
     }
 }

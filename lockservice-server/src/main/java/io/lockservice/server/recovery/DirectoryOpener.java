@@ -86,6 +86,8 @@ public final class DirectoryOpener {
         if (DataFile.DIFFERS.isIn(directory)) {
             // The recorded limit may be the cause. The configured one replaces it, so that an operator can correct it.
             DurableFiles.delete(DataFile.FIRST_LIMIT.in(directory));
+            // Its checkpoints may have the state that differs.
+            DurableFiles.deleteAll(DataFile.PAST.in(directory));
         }
         for (String name : Volume.names(directory)) {
             if (Stream.of(DataFile.values()).anyMatch(each -> each.hasName(name))) {

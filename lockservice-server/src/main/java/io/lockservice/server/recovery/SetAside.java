@@ -104,6 +104,9 @@ public final class SetAside {
         for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
             DataDirectory.delete(old);
         }
+        for (Path each : all) {
+            DurableFiles.deleteAll(DataFile.PAST.in(each));
+        }
         DurableFiles.delete(DataFile.REJOINING.in(directory));
     }
 

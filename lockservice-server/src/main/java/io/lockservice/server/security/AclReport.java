@@ -2,6 +2,7 @@ package io.lockservice.server.security;
 
 import io.lockservice.api.AclLine;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplySize;
@@ -34,6 +35,9 @@ public final class AclReport {
     /** The files that did not fit into the report. */
     private final Set<String> unlisted = new HashSet<>();
 
+    private @Nullable Name firstExposed;
+    private long exposedCount;
+    private boolean lags;
     private long fileBytes;
     private boolean strictAcls;
     private boolean complete = true;
@@ -66,13 +70,27 @@ public final class AclReport {
         }
     }
 
+    /** Adds protected znodes that every HTTP caller can reach. Unless {@code isCurrent}, they are from an older state than the page. */
+    public void addExposed(List<Name> znodes, boolean isCurrent) {
+        lags |= !isCurrent;
+        exposedCount += znodes.size();
+        if (firstExposed == null && !znodes.isEmpty()) {
+            firstExposed = znodes.get(0);
+        }
+    }
+
+    /** Whether the report may lack the newest znodes. */
+    public boolean lags() {
+        return lags;
+    }
+
     public boolean hasStrictAcls() {
         return strictAcls;
     }
 
     /** Whether the report has all nodes and all files. */
     public boolean isComplete() {
-        return complete;
+        return complete && !lags;
     }
 
     public List<NamedAcls> rules() {
@@ -118,7 +136,7 @@ public final class AclReport {
 
     /** The warnings, the gravest first. */
     public List<Warning> warnings() {
-        return Stream.of(ofCell(), ofGrants(), ofMissingFiles(), ofLines())
+        return Stream.of(ofCell(), ofZnodes(), ofGrants(), ofMissingFiles(), ofLines())
                 .flatMap(some -> some)
                 .limit(MOST_WARNINGS)
                 .toList();
@@ -135,6 +153,16 @@ public final class AclReport {
         return Stream.concat(
                 callers.areAnonymous() ? Stream.of(open) : Stream.empty(),
                 strictAcls ? Stream.empty() : Stream.of(new Warning("not-closed", NOT_STRICT)));
+    }
+
+    private Stream<Warning> ofZnodes() {
+        return Stream.ofNullable(firstExposed)
+                .map(
+                        first -> new Warning(
+                                "znodes-open",
+                                "every HTTP caller may read or write the protected znode '" + first + "'"
+                                        + (exposedCount > 1 ? " and " + (exposedCount - 1) + " more" : "")
+                                        + ", because the ACL of a znode applies only to ZooKeeper's clients; give their tree ACLs of the cell with lockctl acl rule"));
     }
 
     private Stream<Warning> ofGrants() {

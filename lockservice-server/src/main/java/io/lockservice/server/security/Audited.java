@@ -3,6 +3,7 @@ package io.lockservice.server.security;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
 import io.lockservice.api.InstanceMark;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
@@ -34,7 +35,7 @@ public record Audited(String action, String target, String reason, Map<String, @
     static final String FORCE_RELEASE = "force-release";
 
     /** The attribute in which ZooKeeper's port keeps the ACL of a znode. */
-    public static final String ZNODE_ACL = "zookeeper.acl";
+    public static final String ZNODE_ACL = Ledger.ZNODE_ACL;
 
     /** An action without a reason. */
     public Audited(String action, String target) {

@@ -26,6 +26,7 @@ public enum DataFile {
     EARLIER_RELEASE("earlier-release", false),
     CHECKPOINTS("checkpoints", true),
     JOURNAL("journal", true),
+    PAST("past", true),
     DIFFERS("differs", true),
     FIRST_LIMIT("first-limit", true),
     FOLLOWS_FIRST("follows-first", true),

@@ -72,6 +72,11 @@ public final class DiskWatch implements AutoCloseable {
 
         /** Creates the journal's reserve. */
         void makeReserve() throws IOException;
+
+        /** See {@link PastFiles#sweep}. */
+        default boolean sweepPast(long spareBytes) {
+            return false;
+        }
     }
 
     /**
@@ -118,6 +123,9 @@ public final class DiskWatch implements AutoCloseable {
         try {
             long freeBytes = disk.freeBytes();
             long neededBytes = neededBytes();
+            if (disk.sweepPast(freeBytes - neededBytes - SPARE_CHECKPOINTS * disk.checkpointBytes())) {
+                freeBytes = disk.freeBytes();
+            }
             spare(freeBytes - neededBytes >= SPARE_CHECKPOINTS * disk.checkpointBytes());
             if (freeBytes < neededBytes) {
                 // This reads a directory, so it is left out if it cannot change the result.

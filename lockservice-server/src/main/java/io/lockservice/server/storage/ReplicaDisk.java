@@ -13,8 +13,9 @@ import java.nio.file.Path;
  * @param directory its data directory
  * @param journal the journal in that directory
  * @param checkpoints the checkpoints in that directory
+ * @param past the files there that the replica no longer needs
  */
-public record ReplicaDisk(Path directory, SegmentedJournal journal, CheckpointStorage checkpoints)
+public record ReplicaDisk(Path directory, SegmentedJournal journal, CheckpointStorage checkpoints, PastFiles past)
         implements DiskWatch.Disk {
     @Override
     public long freeBytes() throws IOException {
@@ -45,5 +46,11 @@ public record ReplicaDisk(Path directory, SegmentedJournal journal, CheckpointSt
     @Override
     public void makeReserve() throws IOException {
         journal.makeReserve();
+    }
+
+    /** Under a quota the disk can be full although it reports free space. The journal has then used its reserve. */
+    @Override
+    public boolean sweepPast(long spareBytes) {
+        return past.sweep(hasReserve() && !isJournalWaiting() ? spareBytes : Long.MIN_VALUE / 2);
     }
 }

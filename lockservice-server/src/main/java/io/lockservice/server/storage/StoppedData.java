@@ -63,6 +63,7 @@ public final class StoppedData implements AutoCloseable {
         }
         firstMaxContentBytes = limit;
         checkpoints = CheckpointStore.ownIn(DataFile.CHECKPOINTS.in(directory));
+        CheckpointStore.ownIn(DataFile.PAST.in(directory)).forEach(checkpoints::putIfAbsent);
     }
 
     /**
@@ -115,6 +116,12 @@ public final class StoppedData implements AutoCloseable {
     public ChosenLog readLog(RestoredCheckpoint start, Predicate<LogEntry> reader) throws IOException {
         ChosenLog log = new ChosenLog(start.slot(), start.configuration(), reader);
         try {
+            JournalReport.readDropped(
+                    DataFile.PAST.in(directory),
+                    DataFile.JOURNAL.in(directory),
+                    identity.dataIncarnation(),
+                    start.slot(),
+                    log::add);
             JournalReport.of(DataFile.JOURNAL.in(directory), identity.dataIncarnation(), log::add);
             log.end(identity.replicaId(), identity.dataIncarnation());
         } catch (JournalCorruption broken) {

@@ -221,6 +221,38 @@ class ScheduledBackupsTest {
                 replica.status().problem());
     }
 
+    @Test
+    void theLeaderWarnsWhileBackupsFailOrHang() throws IOException {
+        Files.delete(target);
+        Started replica = new Started(1, 5);
+        replica.look();
+        assertTrue(replica.scheduled.warning().contains("has failed"));
+        leader = 2;
+        assertEquals("", replica.scheduled.warning());
+
+        leader = 1;
+        Files.createDirectory(target);
+        nowMs += EVERY_MS;
+        replica.look();
+        nowMs += 2 * EVERY_MS;
+        Runnable complete = cell.holdCheckpoints();
+        replica.look();
+        assertEquals("", replica.scheduled.warning());
+        nowMs += 2 * EVERY_MS;
+        assertTrue(replica.scheduled.warning().contains("takes longer"));
+        complete.run();
+        assertEquals("", replica.scheduled.warning());
+    }
+
+    @Test
+    void aBackupFromTheFutureDoesNotHideThatNoneSucceeds() throws IOException {
+        Files.createFile(target.resolve("test-1-20991231T235959Z.checkpoint"));
+        cell.checkpoint(() -> null);
+        Started replica = new Started(1, 5);
+        replica.look();
+        assertEquals(0, replica.status().lastSuccessUnixMs());
+    }
+
     /** Uses its own thread and the real clocks. */
     @Test
     void runsBySchedule() throws Exception {

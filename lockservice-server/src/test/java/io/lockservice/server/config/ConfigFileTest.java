@@ -7,6 +7,7 @@ import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
 import static io.lockservice.settings.Setting.CHECKPOINT_CATCH_UP_COMMANDS;
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_BYTES;
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_PERCENT;
+import static io.lockservice.settings.Setting.CHECKPOINT_PAST_MS;
 import static io.lockservice.settings.Setting.CHECKPOINT_SLOTS;
 import static io.lockservice.settings.Setting.CLOCK_DRIFT_PERCENT;
 import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
@@ -169,7 +170,7 @@ class ConfigFileTest {
                 clock: {driftPercent: 2, tickMs: 20}
                 idempotency: {keepMs: 700000}
                 journal: {segmentBytes: 20000000}
-                checkpoint: {logBytes: 1048577, logPercent: 50, slots: 101, catchUpCommands: 9}
+                checkpoint: {logBytes: 1048577, logPercent: 50, slots: 101, catchUpCommands: 9, pastMs: 8}
                 digest: {everySlots: 200}
                 backup: {directory: backups/nightly, everyMs: 60001, keep: 3}
                 calls: {maxOpen: 6}
@@ -201,6 +202,7 @@ class ConfigFileTest {
                 .with(CHECKPOINT_LOG_BYTES, 1_048_577)
                 .with(CHECKPOINT_LOG_PERCENT, 50)
                 .with(CHECKPOINT_SLOTS, 101)
+                .with(CHECKPOINT_PAST_MS, 8)
                 .with(CHECKPOINT_CATCH_UP_COMMANDS, 9)
                 .with(DIGEST_EVERY_SLOTS, 200)
                 .with(BACKUP_EVERY_MS, 60_001)

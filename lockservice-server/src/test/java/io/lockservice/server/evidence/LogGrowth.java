@@ -71,7 +71,7 @@ public final class LogGrowth {
         long mib = arguments.length > 0 ? Long.parseLong(arguments[0]) : 3_072;
         Path directory = Files.createTempDirectory("log-growth");
         try (CellProcesses cell = new CellProcesses(directory, "-XX:TieredStopAtLevel=4")) {
-            cell.configure("checkpoint: {logBytes: " + LOG_BYTES + "}");
+            cell.configure("checkpoint: {logBytes: " + LOG_BYTES + ", pastMs: 0}");
             cell.configure("journal: {segmentBytes: " + SEGMENT_BYTES + "}");
             new LogGrowth(cell, mib << 20).run();
         }

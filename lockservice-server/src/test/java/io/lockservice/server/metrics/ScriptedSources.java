@@ -2,6 +2,7 @@ package io.lockservice.server.metrics;
 
 import io.lockservice.api.Reply;
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.BusStatus;
 import io.lockservice.server.bus.PeerStatus;
 import io.lockservice.server.bus.Stranger;
@@ -27,6 +28,8 @@ public final class ScriptedSources {
                 () -> replica,
                 () -> journal,
                 () -> checkpoints,
+                () -> new BackupStatus(5_000, 2, "no room"),
+                60_000,
                 () -> bus,
                 () -> Instant.EPOCH.minusSeconds(60),
                 () -> Instant.EPOCH,

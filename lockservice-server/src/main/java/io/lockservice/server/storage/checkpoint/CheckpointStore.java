@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ public final class CheckpointStore {
     private final String cell;
     private final int maxContentBytes;
     private final IncomingCheckpoint incoming;
+    private Consumer<Path> keeper = file -> {};
 
     private CheckpointStore(Path directory, String cell, int maxContentBytes) {
         this.directory = directory;
@@ -346,6 +348,11 @@ public final class CheckpointStore {
         keepNewest(count, 0);
     }
 
+    /** Lets {@code next} move each checkpoint away before {@link #keepNewest} deletes it. */
+    public void offerDroppedTo(Consumer<Path> next) {
+        keeper = next;
+    }
+
     /** Deletes the checkpoint of a slot, if there is one. */
     void delete(long slot) throws IOException {
         Path file = files().get(slot);
@@ -365,7 +372,8 @@ public final class CheckpointStore {
             forgetHeldBack(directory);
         }
         for (Path file : newestFirst.subList(Math.min(count, newestFirst.size()), newestFirst.size())) {
-            Files.delete(file);
+            keeper.accept(file);
+            Files.deleteIfExists(file);
         }
         keepNewestSetAside(DAMAGED);
         keepNewestSetAside(DIFFERING);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,25 @@ final class JournalReplay {
     /** Reads all segments. There must be at least one. */
     End run() throws IOException {
         List<SegmentHeader> headers = headers();
+        scanAllButLast(headers);
+        return newest(headers.get(headers.size() - 1));
+    }
+
+    /** Reads the dropped segments in {@code past} that lead up to this journal without a gap. */
+    void runDropped(SegmentFiles past) throws IOException {
+        Set<Long> kept = Set.copyOf(indices(past, FirstSegment.NONE));
+        List<SegmentHeader> headers =
+                new ArrayList<>(headers().stream().limit(1).toList());
+        for (long segment = first.index() - 1; kept.contains(segment); segment--) {
+            String name = SegmentHeader.fileName(segment);
+            try (SegmentFile file = past.openToRead(name)) {
+                headers.add(0, header(file, past.pathOf(name), binding, segment));
+            }
+        }
+        new JournalReplay(past, binding, first, index, consumer).scanAllButLast(headers);
+    }
+
+    private void scanAllButLast(List<SegmentHeader> headers) throws IOException {
         for (int i = 0; i < headers.size() - 1; i++) {
             SegmentHeader header = headers.get(i);
             try (SegmentFile file = files.openToRead(name(header))) {
@@ -115,7 +135,6 @@ final class JournalReplay {
                 expectComplete(header, scan, headers.get(i + 1).firstSequence());
             }
         }
-        return newest(headers.get(headers.size() - 1));
     }
 
     private List<SegmentHeader> headers() throws IOException {

@@ -4,6 +4,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.server.storage.files.DirectoryFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,6 +37,20 @@ public record JournalReport(
     public static JournalReport of(Path directory, long binding, Consumer<LogRecord> reader) throws IOException {
         try {
             return read(directory, binding, reader);
+        } catch (UnreadableFile damaged) {
+            throw JournalCorruption.unreadable(damaged);
+        }
+    }
+
+    /** Passes the records of the dropped segments in {@code past} to {@code reader}, if the journal lacks entries after {@code slot}. */
+    public static void readDropped(Path past, Path directory, long binding, long slot, Consumer<LogRecord> reader)
+            throws IOException {
+        try {
+            DirectoryFiles files = new DirectoryFiles(directory);
+            FirstSegment first = FirstSegment.read(files, binding);
+            if (slot < first.droppedSlot() && Files.isDirectory(past)) {
+                new JournalReplay(files, binding, first, new SlotIndex(), reader).runDropped(new DirectoryFiles(past));
+            }
         } catch (UnreadableFile damaged) {
             throw JournalCorruption.unreadable(damaged);
         }

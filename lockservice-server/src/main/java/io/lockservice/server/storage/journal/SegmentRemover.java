@@ -8,13 +8,14 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Deletes segments without holding up appends. It removes a file's name at once, and {@code background} then frees the file's
  * space in small chunks. Otherwise a file system with the option {@code discard} would free the whole file in one step, and
  * every sync on that disk would wait. After a crash the file system frees what is left.
  */
-final class SegmentRemover {
+public final class SegmentRemover {
     static final int CHUNK_BYTES = 1 << 20;
 
     private static final Logger LOG = System.getLogger(SegmentRemover.class.getName());
@@ -22,6 +23,7 @@ final class SegmentRemover {
     private final SegmentFiles files;
     private final long neededBytes;
     private final Executor background;
+    private Consumer<String> keeper = path -> {};
 
     /** With less than {@code neededBytes} of free space, the journal may not be able to wait, so space is freed at once. */
     SegmentRemover(SegmentFiles files, long neededBytes, Executor background) {
@@ -30,13 +32,21 @@ final class SegmentRemover {
         this.background = background;
     }
 
+    void offerTo(Consumer<String> next) {
+        keeper = next;
+    }
+
     /** Deletes the segments before the one with the index {@code first}. On return, their names are durably gone. */
     void removeBefore(long first) throws IOException {
         List<SegmentFile> nameless = new ArrayList<>();
         try {
             for (String name : files.names()) {
                 long segment = SegmentHeader.indexOf(name);
-                SegmentFile file = segment > 0 && segment < first ? files.unlink(name) : null;
+                if (segment <= 0 || segment >= first) {
+                    continue;
+                }
+                keeper.accept(files.pathOf(name));
+                SegmentFile file = files.unlink(name);
                 if (file != null) {
                     nameless.add(file);
                 }
@@ -54,7 +64,8 @@ final class SegmentRemover {
         }
     }
 
-    private static void free(SegmentFile file) {
+    /** Frees the space of a file without a name in steps, and closes it. */
+    public static void free(SegmentFile file) {
         try (file) {
             for (long bytes = file.size() - CHUNK_BYTES; bytes > 0; bytes -= CHUNK_BYTES) {
                 file.truncate(bytes);

@@ -150,6 +150,11 @@ public final class SegmentedJournal implements Journal {
         newest = new OpenSegment(end.header(), file, end.offset());
     }
 
+    /** Lets {@code keeper} move each dropped segment away before it is deleted. Call this before {@link #replay}. */
+    public void offerDroppedTo(Consumer<Path> keeper) {
+        remover.offerTo(path -> keeper.accept(Path.of(path)));
+    }
+
     /** The unfinished write that {@link #replay} found and cut, if any. */
     public Optional<TornWrite> tornWrite() {
         return Optional.ofNullable(torn);

@@ -2838,7 +2838,7 @@ components:
       type: object
       required: [code, text]
       properties:
-        code: {type: string, description: '`open`, `not-closed`, `acl-files-granted`, `no-file`, `bad-line` or `without-proof`'}
+        code: {type: string, description: '`open`, `not-closed`, `znodes-open`, `acl-files-granted`, `no-file`, `bad-line` or `without-proof`'}
         text: {type: string, description: what is wrong and what to do}
     Rights:
       type: object

@@ -6,6 +6,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.AnonymousCallers;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
@@ -17,7 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/acl-check}: tells operators what is open to whom, and turns on strict ACLs. */
-public record AclCheckResource(Authenticator callers, int replica, AnonymousCallers anonymous) {
+public record AclCheckResource(Authenticator callers, int replica, AnonymousCallers anonymous, ReplicaView view) {
+    private static final long CATCH_UP_MS = 2_000;
 
     public static void turnOnStrictAcls(Exchange exchange) {
         exchange.withoutBody(() -> Replies.command(exchange, new Request.CloseCell()));
@@ -30,11 +32,16 @@ public record AclCheckResource(Authenticator callers, int replica, AnonymousCall
     private void read(Exchange exchange, AclReport found, @Nullable Name after) {
         exchange.read(new Request.CheckAcls(after), Input.Called.LINEARIZABLE, Reply.AclPage.class, (answer, page) -> {
             found.add(page);
-            if (page.next() == null) {
-                exchange.sendJson(200, answer, json -> report(json, found));
-            } else {
-                read(exchange, found, page.next());
-            }
+            // The leader's page says nothing of znodes, so this replica looks at its own state.
+            exchange.whenApplied(answer.revision(), found.lags() ? 1 : CATCH_UP_MS, () -> {
+                found.addExposed(
+                        view.exposedZnodes(after, page.next()), view.status().revision() >= answer.revision());
+                if (page.next() == null) {
+                    exchange.sendJson(200, answer, json -> report(json, found));
+                } else {
+                    read(exchange, found, page.next());
+                }
+            });
         });
     }
 
