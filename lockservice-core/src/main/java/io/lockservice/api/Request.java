@@ -312,7 +312,7 @@ public sealed interface Request {
     record Register(Name name, Content content) implements Write, OfNode {}
 
     /** A write that gives its node a {@link Ledger}. It cannot be in the directories of ACLs and services. */
-    sealed interface Edit extends Write, OfNode permits CreateFile, UpdateFile {
+    sealed interface Edit extends Write, OfNode permits CreateFile, UpdateFile, RaiseCounts {
         /** The new content, or null to keep the old one. */
         @Nullable
         Content content();
@@ -366,6 +366,19 @@ public sealed interface Request {
 
     /** Changes the content of a file that exists, or the attributes of a node, or both. */
     record UpdateFile(Name name, @Nullable Content content, Map<String, String> attributes) implements Edit {}
+
+    /** Raises two counts of a node's {@link Ledger} to at least these values. Only ZooKeeper's port sends it, for a tree that moves to the cell. */
+    record RaiseCounts(Name name, long contentWrites, long childrenCreated) implements Edit {
+        @Override
+        public @Nullable Content content() {
+            return null;
+        }
+
+        @Override
+        public Map<String, String> attributes() {
+            return Map.of();
+        }
+    }
 
     /** Makes a directory. */
     record MakeDirectory(Name name, boolean ephemeral, boolean parents) implements Write, OfNode {}

@@ -77,7 +77,7 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case FORCE_RELEASE -> it.needs(TO_CHANGE).may(Action.UNLOCK_ALL);
             case WRITE_FILE -> writeFile(it, (Request.WriteFile) request);
             case CREATE_FILE -> createFile(it, (Request.CreateFile) request);
-            case UPDATE_FILE -> updateFile(it, (Request.UpdateFile) request);
+            case UPDATE_FILE, RAISE_COUNTS -> updateFile(it, (Request.Edit) request);
             case REGISTER -> register(it, (Request.Register) request);
             case MAKE_DIRECTORY -> it.may(CREATE).mayIf(((Request.MakeDirectory) request).parents(), CREATE_PARENTS);
             case DELETE_NODE -> delete(it, (Request.DeleteNode) request);
@@ -162,7 +162,7 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
     }
 
     /** It refuses all files of services. */
-    private static Operation updateFile(Operation it, Request.UpdateFile request) {
+    private static Operation updateFile(Operation it, Request.Edit request) {
         return it.may(WRITE)
                 .storing(request.content(), request.attributes())
                 .returning(Result.STAT)

@@ -18,6 +18,7 @@ import static io.lockservice.wire.Feature.HISTORY;
 import static io.lockservice.wire.Feature.LEDGERS;
 import static io.lockservice.wire.Feature.LEVELS;
 import static io.lockservice.wire.Feature.PARTS;
+import static io.lockservice.wire.Feature.RAISED_COUNTS;
 import static io.lockservice.wire.Feature.ZNODE_ROOT;
 
 import io.lockservice.api.Request;
@@ -80,6 +81,7 @@ public enum RequestKind {
     GET_PART_OF_LOCK(Request.GetLock.class, 51, PARTS, LONG_READ, ANYBODY, null),
     LIST_PARTS_OF_LOCKS(Request.ListLocks.class, 52, PARTS, LONG_READ, ANYBODY, null),
     RAISE_REVISION(Request.RaiseRevision.class, 53, ZNODE_ROOT, WRITE, ANYBODY, "raise-revision"),
+    RAISE_COUNTS(Request.RaiseCounts.class, 70, RAISED_COUNTS, WRITE, ANYBODY, null),
     SET_HISTORY_RULE(Request.SetHistoryRule.class, 54, HISTORY, WRITE, AUTHENTICATED, "set-history-rule"),
     REMOVE_HISTORY_RULE(Request.RemoveHistoryRule.class, 55, HISTORY, WRITE, AUTHENTICATED, "remove-history-rule"),
     ERASE_HISTORY(Request.EraseHistory.class, 56, HISTORY, WRITE, AUTHENTICATED, "erase-history"),

@@ -113,6 +113,9 @@ public enum Feature {
     /** Files keep their earlier versions. */
     HISTORY(8, Feature.NO_RULES, Start.AFTER_FINISH),
 
+    /** One request raises the counts of a ledger. */
+    RAISED_COUNTS(9, Feature.NO_RULES, Start.AFTER_FINISH),
+
     /** The cell has an id, which replicas send with their messages. */
     CELL_IDS(9);
 

@@ -253,4 +253,15 @@ class EditsTest {
         teams.may(A, Teams.set("q/n0000000000", null, A, null));
         teams.may(B, Teams.transaction(next("q/n")));
     }
+
+    @Test
+    void countsRiseInOneStepAndNeverFall() {
+        written(create("f", Lifetime.PERMANENT));
+        written(new Request.RaiseCounts(name("f"), 7, 100_000_000));
+
+        Ledger ledger = Ledger.of(written(new Request.RaiseCounts(name("f"), 3, 5)));
+        assertEquals(List.of(7L, 0L), List.of(ledger.contentWrites(), ledger.attributeWrites()));
+        assertEquals(name("f/n0100000000").path(), written(next("f/n")).name());
+        assertEquals(ProblemCode.NO_SUCH_NODE, problem(cell.call(new Request.RaiseCounts(name("missing"), 1, 1))));
+    }
 }

@@ -278,7 +278,13 @@ public final class RandomCalls {
         Map<String, String> attributes = oneIn(3) ? Map.of() : Map.of("a" + random.nextInt(2), oneIn(2) ? "" : "x");
         CreateFile.Lifetime lifetime = any(List.of(CreateFile.Lifetime.values()));
         return switch (random.nextInt(4)) {
-            case 0 -> new Request.UpdateFile(anyName(), maybe(2, this::content), attributes);
+            case 0 -> {
+                Name name = anyName();
+                Content content = maybe(2, this::content);
+                yield content == null && attributes.isEmpty() && machine.level().has(Feature.RAISED_COUNTS)
+                        ? new Request.RaiseCounts(name, machine.revision() % 5, machine.revision() % 7)
+                        : new Request.UpdateFile(name, content, attributes);
+            }
             case 1, 2 -> new CreateFile(sequential(), content(), attributes, lifetime, true);
             default -> new CreateFile(anyName(), content(), attributes, lifetime, false);
         };

@@ -49,13 +49,13 @@ final class DispatchTest {
         assertEquals(List.of(), missing);
     }
 
-    /** Channels use the same resources. Only a move from ZooKeeper has to raise the revision. */
+    /** Channels use the same resources. Only a move from ZooKeeper has to raise the revision or counts. */
     @ArchTest
     static void everyRequestCanBeSentOverHttp(JavaClasses classes) {
         assertEquals(
                 List.of(),
                 concrete(Request.class)
-                        .filter(each -> each != Request.RaiseRevision.class)
+                        .filter(each -> each != Request.RaiseRevision.class && each != Request.RaiseCounts.class)
                         .filter(each -> classes.get(each).getDirectDependenciesToSelf().stream()
                                 .map(Dependency::getOriginClass)
                                 .noneMatch(user -> user.getPackageName().startsWith("io.lockservice.server.http")))

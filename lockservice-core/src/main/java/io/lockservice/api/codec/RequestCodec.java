@@ -93,6 +93,10 @@ public final class RequestCodec {
             }
             case CREATE_FILE -> LedgerFields.create(out, (Request.CreateFile) request);
             case UPDATE_FILE -> LedgerFields.update(out, (Request.UpdateFile) request);
+            case RAISE_COUNTS -> {
+                Request.RaiseCounts raise = (Request.RaiseCounts) request;
+                out.number(raise.contentWrites()).number(raise.childrenCreated());
+            }
             case EXPECT -> LedgerFields.expect(out, (Request.Expect) request);
             case RAISE_REVISION -> out.number(((Request.RaiseRevision) request).revision());
             case SET_HISTORY_RULE -> HistoryFields.rule(out, ((Request.SetHistoryRule) request).rule());
@@ -331,6 +335,7 @@ public final class RequestCodec {
                 new Request.ListDescendants(Fields.name(in), in.text(), in.bool(), in.smallNumber(), in.text());
             case CREATE_FILE -> LedgerFields.create(in);
             case UPDATE_FILE -> LedgerFields.update(in);
+            case RAISE_COUNTS -> new Request.RaiseCounts(Fields.name(in), in.number(), in.number());
             case EXPECT -> LedgerFields.expect(in);
             case GET_USAGE -> new Request.GetUsage(in.optionalText(), in.text());
             case ADD_REPLICA -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());

@@ -101,6 +101,7 @@ public final class Queries {
                     WRITE_FILE,
                     CREATE_FILE,
                     UPDATE_FILE,
+                    RAISE_COUNTS,
                     REGISTER,
                     MAKE_DIRECTORY,
                     DELETE_NODE,

@@ -300,7 +300,7 @@ public final class Execution {
             case RELEASE -> locks.release(((Request.Release) request).name(), sessionOf(call), change);
             case FORCE_RELEASE -> locks.forceRelease(((Request.ForceRelease) request).name(), change);
             case WRITE_FILE -> writeFile((Request.WriteFile) request, call, change);
-            case CREATE_FILE, UPDATE_FILE -> edits.edit((Request.Edit) request, call.session(), change);
+            case CREATE_FILE, UPDATE_FILE, RAISE_COUNTS -> edits.edit((Request.Edit) request, call.session(), change);
             case REGISTER -> nodes.register((Request.Register) request, sessionOf(call), change);
             case MAKE_DIRECTORY -> nodes.makeDirectory((Request.MakeDirectory) request, call.session(), change);
             case DELETE_NODE -> nodes.delete((Request.DeleteNode) request, change);

@@ -82,7 +82,9 @@ final class LedgerWrites {
         } else if (node.isDirectory() && content != null) {
             return new Reply.Failed(Queries.notAFile(node.name()));
         }
-        Ledger ledger = node.ledgerOrNew().withAttributes(request.attributes(), content == null);
+        Ledger ledger = request instanceof Request.RaiseCounts raise
+                ? node.ledgerOrNew().raisedTo(raise.contentWrites(), raise.childrenCreated())
+                : node.ledgerOrNew().withAttributes(request.attributes(), content == null);
         Reply tooLarge = tooLarge(node.name(), ledger);
         if (tooLarge != null) {
             return tooLarge;

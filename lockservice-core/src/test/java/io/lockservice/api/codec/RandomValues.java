@@ -108,6 +108,7 @@ public final class RandomValues {
                         random.nextBoolean()),
                 Request.CloseCell::new,
                 () -> new Request.RaiseRevision(name(), number()),
+                () -> new Request.RaiseCounts(name(), number(), number()),
                 () -> new Request.SetAclRule(acls()),
                 () -> new Request.RemoveAclRule(name()),
                 () -> new Request.SetHistoryRule(historyRule()),

@@ -149,7 +149,14 @@ final class RandomRequests {
             case 4 -> new Request.DeleteNode(name, random.nextBoolean(), condition());
             case 5 -> acquire(false);
             case 6 -> new Request.Release(name);
-            case 7 -> new Request.UpdateFile(name, maybe(this::content), attributes());
+            case 7 -> {
+                Request.UpdateFile update = new Request.UpdateFile(name, maybe(this::content), attributes());
+                yield hasHistory
+                                && update.content() == null
+                                && update.attributes().isEmpty()
+                        ? new Request.RaiseCounts(name, revision % 5, revision % 7)
+                        : update;
+            }
             default -> {
                 boolean sequential = oneIn(3);
                 yield new CreateFile(

@@ -27,6 +27,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A request that changes znodes, as the operations of one transaction. They make ZooKeeper's checks in ZooKeeper's order. */
@@ -45,6 +47,8 @@ final class WriteRequest {
     private static final long CLOCK_ERROR_MS = 86_400_000;
 
     private static final int ANY_VERSION = -1;
+
+    private static final Pattern COUNTS = Pattern.compile("([0-9]{1,10}) ([0-9]{1,10}) (/.*)", Pattern.DOTALL);
 
     /** The objects of a part: with its operations, and after a part that is refused. */
     private static final int PART_BYTES = 400;
@@ -137,7 +141,11 @@ final class WriteRequest {
             case OpCode.SET_DATA -> {
                 byte[] data = in.bytes();
                 Long version = version(in);
-                return path.equals(Znodes.ZXID) ? () -> raiseZxid(data) : () -> setData(path, data, version);
+                return switch (path) {
+                    case Znodes.ZXID -> () -> raiseZxid(data);
+                    case Znodes.COUNTS -> () -> raiseCounts(data);
+                    default -> () -> setData(path, data, version);
+                };
             }
             case OpCode.SET_ACL -> {
                 ZnodeAcl acl = ZnodeAcl.read(in);
@@ -213,6 +221,32 @@ final class WriteRequest {
         operations.add(new Request.RaiseRevision(znodes.root(), Long.parseLong(digits)));
         // The reply to a write of data must have a stat.
         operations.add(new Request.GetStat(znodes.root(), false));
+    }
+
+    /** Needs the permissions with which a client could raise the counts one by one. */
+    private void raiseCounts(byte @Nullable [] data) {
+        Matcher asked = COUNTS.matcher(data == null ? "" : new String(data, StandardCharsets.UTF_8));
+        if (!asked.matches()
+                || Long.parseLong(asked.group(1)) >= 1L << Integer.SIZE
+                || Long.parseLong(asked.group(2)) > Integer.MAX_VALUE) {
+            throw new ErrorReply(
+                    ErrorCode.BAD_ARGUMENTS,
+                    Reason.REFUSED,
+                    Znodes.COUNTS
+                            + " takes a version below 2^32, a sequential number below 2^31 and a path, with blanks between them");
+        }
+        Name name = znodes.name(asked.group(3), ErrorCode.BAD_ARGUMENTS);
+        extraBytes += 4L * name.path().length();
+        long version = Long.parseLong(asked.group(1));
+        long number = Long.parseLong(asked.group(2));
+        if (version > 0 || number == 0) {
+            operations.add(expect(name, ZnodeAcl.Permission.WRITE, null, null));
+        }
+        if (number > 0) {
+            operations.add(expect(name, ZnodeAcl.Permission.CREATE, null, null));
+            operations.add(expect(name, ZnodeAcl.Permission.DELETE, null, null));
+        }
+        operations.add(new Request.RaiseCounts(name, version, number));
     }
 
     private void setAcl(String path, ZnodeAcl acl, @Nullable Long version) {

@@ -25,6 +25,9 @@ final class Znodes {
     /** A write of a number to this path raises the cell's zxids to it. No such znode exists. */
     static final String ZXID = "/zookeeper/zxid";
 
+    /** A write of {@code VERSION NUMBER PATH} to this path raises the version and the next sequential number of a znode. */
+    static final String COUNTS = "/zookeeper/counts";
+
     /** An empty file with this attribute has the data null. Kafka tells that from empty data. */
     private static final String NULL_DATA = "zookeeper.null";
 

@@ -19,6 +19,9 @@ record Address(List<String> servers, String top) {
     /** A write to this raises a cell's zxids. ZooKeeper has no such znode. */
     static final String ZXID = RESERVED + "/zxid";
 
+    /** A write to this path raises the counts of a znode in a cell. No such znode exists. */
+    static final String COUNTS = RESERVED + "/counts";
+
     private static final Pattern SERVER = Pattern.compile("(\\[[^\\]]+]|[^\\s:@]+)(?::([0-9]{1,5}))?");
 
     static Address parse(String connectString, String path) {

@@ -7,7 +7,7 @@ import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one znode of the target needs. The protocol cannot set a count, so the copy raises it: the version by writes, and the number of the
+ * What one znode of the target needs. Only a cell can set a count. Elsewhere the copy raises the version by writes, and the number of the
  * next sequential name by children that it creates and deletes at once.
  *
  * @param old the znode in the target, or null if it has to be created
@@ -50,6 +50,11 @@ record Change(String path, @Nullable Znode old, Znode wanted, long writes, long 
                     .reduce(0, (left, right) -> left | right);
             return (entry.getPerms() & (Perms.READ | Perms.ADMIN) & ~given) == 0;
         });
+    }
+
+    /** The operations that only raise counts. A cell needs one in their place. */
+    long countingOperations() {
+        return Math.max(0, writes - 1) + 2 * spareChildren;
     }
 
     long operations() {

@@ -33,6 +33,7 @@ final class Copy {
 
     private long leastOperations = Long.MAX_VALUE;
     private int stalls;
+    private boolean raisesCounts;
 
     Copy(Ensemble source, Ensemble target, Options options, Progress progress, PrintWriter out) {
         this.source = source;
@@ -68,6 +69,7 @@ final class Copy {
         target.sync();
         source.tryBatches();
         target.tryBatches();
+        raisesCounts = target.raisesCounts();
         // The probes take zxids of the source, so they come before the source has to stand still.
         TreeChecks.warnOfLifetimes(source, findings);
         source.sync();
@@ -77,7 +79,7 @@ final class Copy {
         check(plan, findings);
         if (options.isDry()) {
             out.println("No obstacles. The source has " + znodes() + ". A run would create "
-                    + counts(plan, "change", "delete") + ", with " + Progress.number(plan.operations())
+                    + counts(plan, "change", "delete") + ", with " + Progress.number(plan.operations(raisesCounts))
                     + " operations.");
             return;
         }
@@ -147,6 +149,7 @@ final class Copy {
         zxids.check(findings);
         if (target.isCell()) {
             TreeChecks.checkQuotasOfCell(target, from, findings);
+            TreeChecks.warnOfHttp(target, from, findings);
         }
         progress.end();
         if (summary == null || findings.hasObstacles()) {
@@ -177,8 +180,8 @@ final class Copy {
             out.println("warning: The copy may not write its marker in " + Address.RESERVED
                     + " of the target, so the next run needs --overwrite.");
         }
-        progress.begin("writing", plan.operations(), "operations");
-        PlanWriter.Result written = PlanWriter.write(plan, source, target, progress);
+        progress.begin("writing", plan.operations(raisesCounts), "operations");
+        PlanWriter.Result written = PlanWriter.write(plan, source, target, raisesCounts, progress);
         progress.end();
         marker.end(to.aclWrites() - to.aclWrites(plan.deletions()) + written.aclWrites());
         return written.skipped();

@@ -234,6 +234,18 @@ final class Ensemble implements AutoCloseable {
         return Window.result(probe(Op.setData(Address.ZXID, new byte[] {'1'}, -1))) != Code.NONODE;
     }
 
+    /** Whether this is a cell that has finished its upgrade to a version with {@link #raiseCounts}. Others know no such znode, or refuse. */
+    boolean raisesCounts() {
+        // A cell that knows the request checks the permissions. The copy needs none for this znode.
+        Code code = Window.result(probe(raiseCounts(Address.RESERVED, 0, 0)));
+        return code == Code.OK || code == Code.NOAUTH;
+    }
+
+    /** Raises the version and the next sequential number of a znode. 0 leaves a count as it is. */
+    static Op raiseCounts(String path, long version, long number) {
+        return Op.setData(Address.COUNTS, (version + " " + number + " " + path).getBytes(StandardCharsets.UTF_8), -1);
+    }
+
     /** The replies are in the order of the paths. */
     CompletableFuture<List<Reply<byte[]>>> data(List<String> paths) {
         if (paths.size() < 2 || !Objects.equals(readsBatches, true)) {

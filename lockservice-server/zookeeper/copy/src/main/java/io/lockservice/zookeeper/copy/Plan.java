@@ -110,6 +110,16 @@ record Plan(List<String> deletions, NavigableMap<String, Change> changes) {
                 + changes.values().stream().mapToLong(Change::operations).sum();
     }
 
+    /** The same for a target that may raise the counts of a znode in one step. */
+    long operations(boolean raisesCounts) {
+        return operations()
+                - (raisesCounts
+                        ? changes.values().stream()
+                                .mapToLong(each -> Math.max(0, each.countingOperations() - 1))
+                                .sum()
+                        : 0);
+    }
+
     long creations() {
         return changes.values().stream().filter(each -> each.old() == null).count();
     }

@@ -53,13 +53,13 @@ final class PlanWriter {
     /** {@code skipped} counts the znodes that are left to the next run. */
     record Result(int skipped, long aclWrites) {}
 
-    static Result write(Plan plan, Ensemble source, Ensemble target, Progress progress) {
+    static Result write(Plan plan, Ensemble source, Ensemble target, boolean raisesCounts, Progress progress) {
         PlanWriter writer = new PlanWriter(source, target, progress);
         Collection<Change> changes = plan.changes().values();
         writer.delete(plan.deletions());
         writer.setAcls(changes, Change::setsAclFirst, Change::aclMeanwhile);
         writer.create(changes);
-        writer.raiseCounts(changes);
+        writer.raiseCounts(changes, raisesCounts);
         writer.writeData(changes);
         writer.setAcls(changes, Change::setsAclLast, change -> change.wanted().acl());
         return new Result(writer.skipped.size(), writer.aclWrites);
@@ -119,14 +119,26 @@ final class PlanWriter {
         }
     }
 
-    private void raiseCounts(Collection<Change> changes) {
+    private void raiseCounts(Collection<Change> changes, boolean inOneStep) {
+        // The next run creates these children, and needs their numbers.
+        Map<String, Long> skippedChildren = skipped.stream()
+                .filter(path -> !path.equals(Tree.TOP))
+                .collect(Collectors.groupingBy(Tree::parent, Collectors.counting()));
         Batch<Op> batch = new Batch<>(window, this::send);
         for (Change change : changes) {
-            if (skipped.contains(change.path()) || (change.writes() <= 1 && change.spareChildren() == 0)) {
+            if (skipped.contains(change.path()) || change.countingOperations() == 0) {
                 continue;
             }
             String path = inTarget(change.path());
             long bytes = bytes(change);
+            if (inOneStep) {
+                long version = change.writes() > 1 ? change.firstVersion() + change.writes() - 1 : 0;
+                long number = change.spareChildren() > 0
+                        ? change.wanted().childrenCreated() - skippedChildren.getOrDefault(change.path(), 0L)
+                        : 0;
+                batch.add(Ensemble.raiseCounts(path, version, number), 2 * bytes);
+                continue;
+            }
             for (long i = 0; i < change.writes() - 1; i++) {
                 batch.add(Op.setData(path, NO_DATA, (int) (change.firstVersion() + i)), bytes);
             }

@@ -4,6 +4,7 @@ import io.lockservice.zookeeper.copy.Ensemble.Reply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
@@ -110,6 +111,21 @@ final class TreeChecks {
             findings.warning(
                     "The source allows TTL nodes. They become persistent, because no request tells which znodes they are. Delete them in the target when their time is over. A cell cannot create any.");
         }
+    }
+
+    /** Names the top of each protected subtree. ZooKeeper's protocol does not show whether the cell's own ACLs protect it. */
+    static void warnOfHttp(Ensemble target, Tree tree, Findings findings) {
+        Predicate<String> isProtected = path -> {
+            Znode znode = tree.znodes().get(path);
+            return znode != null && !znode.acl().containsAll(Ids.OPEN_ACL_UNSAFE);
+        };
+        findings.warning(
+                "The ACLs of these znodes, and of those below them, do not apply to the cell's HTTP callers. Close the tree with lockctl acl rule, unless you have done so. After a run, lockctl acl check names what is open.",
+                target.address(),
+                tree.znodes().keySet().stream()
+                        .filter(path -> isProtected.test(path)
+                                && (path.equals(Tree.TOP) || !isProtected.test(Tree.parent(path))))
+                        .toList());
     }
 
     /** Compares the tree alone with the quotas that a cell reports. It does not see what else the cell has. */

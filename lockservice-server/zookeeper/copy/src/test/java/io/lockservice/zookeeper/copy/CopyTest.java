@@ -13,6 +13,7 @@ import static io.lockservice.zookeeper.copy.Clients.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.certs.CertificateDirectory;
@@ -175,6 +176,31 @@ class CopyTest {
         cellClient.setData("/zookeeper/zxid", bytes(Long.toString(5L << 32)), -1);
         copy("--final", "--overwrite", inCell, server, top).is(0, "NOT above", "epoch 6");
         assertEquals(describe(cellClient, top), describe(old, top));
+    }
+
+    @Test
+    void aCellGetsHighCountsInOneStepAndTheCopyWarnsOfProtectedZnodes() throws Exception {
+        put(cellClient, "/high", "secret", only(OWNER));
+        cellClient.setData("/zookeeper/counts", bytes("2000000000 100000000 /high"), -1);
+        String[] sides = {inCell + "/high", inCell + "/as-high"};
+
+        copy("--dry-run", sides[0], sides[1]).is(0, "with 3 operations", "HTTP callers", "  /as-high");
+        copy("--final", sides[0], sides[1]).is(0, "Both trees are equal");
+
+        assertEquals(2_000_000_000, cellClient.exists("/as-high", false).getVersion());
+        assertEquals(
+                "/as-high/n0100000000", cellClient.create("/as-high/n", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL));
+        ZooKeeper stranger = client(inCell);
+        for (String denied : List.of("0 0 /high", "1 0 /high", "0 1 /high")) {
+            assertThrows(
+                    KeeperException.NoAuthException.class,
+                    () -> stranger.setData("/zookeeper/counts", bytes(denied), -1));
+        }
+        for (String bad : List.of("", "-1 0 /high", "4294967296 0 /high", "0 2147483648 /high", "1 1 /high/")) {
+            assertThrows(
+                    KeeperException.BadArgumentsException.class,
+                    () -> cellClient.setData("/zookeeper/counts", bytes(bad), -1));
+        }
     }
 
     @Test
