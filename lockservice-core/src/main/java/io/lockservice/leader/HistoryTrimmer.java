@@ -14,15 +14,16 @@ import io.lockservice.leader.step.StepBudget;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Drops the earlier versions that are too old, that a changed rule no longer keeps, or whose room a quota or the heap needs. No write is
- * refused because of the history, so this is what makes it give way. Each round goes through all versions, the oldest first.
+ * refused because of the history, so this is what makes it give way. Each round first goes through all versions and applies the rules.
+ * Then it makes room for each limit, see {@link HistoryExcess}.
  */
 final class HistoryTrimmer implements Duty {
     private static final long PAUSE_NANOS = 1_000_000_000L;
@@ -37,18 +38,27 @@ final class HistoryTrimmer implements Duty {
     private final StepBudget.Share share;
 
     /**
-     * How many bytes each quota has still to lose in this round. A round computes that when it meets the quota's oldest version. Writes
-     * after that count in the next round, or newer versions would go while older ones stay. Only looked up, never iterated.
+     * What each limit has still to lose in this round. A round computes that when it meets the limit's oldest version. Writes
+     * after that count in the next round, or newer versions would go while older ones stay.
      */
-    private final Map<Account, Long> excess = new HashMap<>();
+    private final TreeMap<Account, HistoryExcess> excess =
+            new TreeMap<>(Comparator.comparing(Account::limit).thenComparing(Account::of));
 
-    private long heapExcess;
+    private boolean hasSeenAll;
     private long endedNanos;
 
     /** The last version that this round has looked at; null between rounds. */
     private @Nullable EventPosition reached;
 
-    private record Account(Setting quota, String of) {}
+    /** The narrow limits come first, because what they drop also makes room in the shared ones. */
+    private enum Limit {
+        PRINCIPAL,
+        DIRECTORY,
+        CELL,
+        HEAP
+    }
+
+    private record Account(Limit limit, String of) {}
 
     HistoryTrimmer(Proposals proposals, StateMachine state, DutyHost host, Settings settings, StepBudget budget) {
         this.proposals = proposals;
@@ -67,9 +77,9 @@ final class HistoryTrimmer implements Duty {
     public void tick(long nowNanos) {
         int size = state.pastVersions().size();
         if (reached == null && size > 0 && nowNanos - endedNanos >= PAUSE_NANOS) {
-            heapExcess = state.heapBytes() - host.heapLimitBytes();
-            if (heapExcess > 0 || nowNanos - endedNanos >= PAUSE_NANOS + size * PAUSE_NANOS_PER_VERSION) {
-                excess.clear();
+            if (state.heapBytes() > host.heapLimitBytes()
+                    || nowNanos - endedNanos >= PAUSE_NANOS + size * PAUSE_NANOS_PER_VERSION) {
+                hasSeenAll = false;
                 reached = EventPosition.START;
             }
         }
@@ -83,20 +93,32 @@ final class HistoryTrimmer implements Duty {
         List<EventPosition> doomed = new ArrayList<>();
         Iterator<PastVersion> next =
                 state.pastVersions().byAge().tailMap(reached, false).values().iterator();
-        while (next.hasNext() && share.take()) {
+        while (!hasSeenAll && next.hasNext() && share.take()) {
             PastVersion past = next.next();
             reached = past.position();
-            List<Account> accounts = accountsOf(past);
-            if (isBeyondRule(past) || heapExcess > 0 || needsRoom(past, accounts)) {
-                doomed.add(past.position());
-                heapExcess -= past.heapBytes();
-                accounts.forEach(each ->
-                        excess.merge(each, (long) -past.version().content().length(), Long::sum));
+            for (Account account : accountsOf(past)) {
+                excess.computeIfAbsent(account, first -> excessOf(first.limit(), past))
+                        .offer(past);
+            }
+            if (isBeyondRule(past)) {
+                doom(past, doomed);
+            }
+        }
+        hasSeenAll |= !next.hasNext();
+        while (hasSeenAll && !excess.isEmpty()) {
+            PastVersion past = excess.firstEntry().getValue().next();
+            if (past == null) {
+                excess.remove(excess.firstKey());
+            } else if (share.take()) {
+                doom(past, doomed);
+            } else {
+                break;
             }
         }
         // If the log is full, the next round begins again with the oldest.
         boolean isRefused = !doomed.isEmpty() && !proposals.propose(new Command.ForgetVersions(doomed));
-        if (isRefused || !next.hasNext()) {
+        if (isRefused || (hasSeenAll && excess.isEmpty())) {
+            excess.clear();
             reached = null;
             endedNanos = nowNanos;
         }
@@ -115,33 +137,45 @@ final class HistoryTrimmer implements Duty {
                 || (rule.keepMs() > 0 && host.wallMs() - past.replacedAt() >= rule.keepMs());
     }
 
-    /** A version without content frees nothing, and may tell that a file was created. */
-    private boolean needsRoom(PastVersion past, List<Account> accounts) {
-        return past.version().content().length() > 0
-                && accounts.stream().anyMatch(each -> excess.getOrDefault(each, 0L) > 0);
+    private void doom(PastVersion past, List<EventPosition> doomed) {
+        doomed.add(past.position());
+        for (Account account : accountsOf(past)) {
+            HistoryExcess left = excess.get(account);
+            if (left != null) {
+                left.dropped(past);
+            }
+        }
     }
 
-    private List<Account> accountsOf(PastVersion past) {
+    private static List<Account> accountsOf(PastVersion past) {
+        List<Account> all = List.of(
+                new Account(Limit.PRINCIPAL, past.owner()),
+                new Account(Limit.DIRECTORY, Totals.directory(past.name())),
+                new Account(Limit.CELL, ""),
+                new Account(Limit.HEAP, ""));
+        return past.owner().isEmpty() ? all.subList(1, all.size()) : all;
+    }
+
+    private HistoryExcess excessOf(Limit limit, PastVersion past) {
         Totals files = state.usage().totals();
         PastVersions kept = state.pastVersions();
-        List<Account> accounts = new ArrayList<>(3);
-        accounts.add(account(Setting.QUOTAS_CONTENT_BYTES, "", files.contentBytes() + kept.contentBytes()));
-        accounts.add(account(
-                Setting.QUOTAS_DIRECTORY_CONTENT_BYTES,
-                Totals.directory(past.name()),
-                files.contentBytesAround(past.name()) + kept.contentBytesAround(past.name())));
-        if (!past.owner().isEmpty()) {
-            accounts.add(account(
-                    Setting.QUOTAS_PRINCIPAL_CONTENT_BYTES,
-                    past.owner(),
-                    files.contentBytesOf(past.owner()) + kept.contentBytesOf(past.owner())));
-        }
-        return accounts;
+        return switch (limit) {
+            case PRINCIPAL ->
+                over(
+                        Setting.QUOTAS_PRINCIPAL_CONTENT_BYTES,
+                        files.contentBytesOf(past.owner()) + kept.contentBytesOf(past.owner()));
+            case DIRECTORY ->
+                over(
+                        Setting.QUOTAS_DIRECTORY_CONTENT_BYTES,
+                        files.contentBytesAround(past.name()) + kept.contentBytesAround(past.name()));
+            case CELL -> over(Setting.QUOTAS_CONTENT_BYTES, files.contentBytes() + kept.contentBytes());
+            case HEAP -> new HistoryExcess(state.heapBytes() - host.heapLimitBytes(), PastVersion::heapBytes);
+        };
     }
 
-    private Account account(Setting quota, String of, long usedBytes) {
-        Account account = new Account(quota, of);
-        excess.putIfAbsent(account, usedBytes - settings.get(quota));
-        return account;
+    private HistoryExcess over(Setting quota, long usedBytes) {
+        return new HistoryExcess(
+                usedBytes - settings.get(quota),
+                past -> past.version().content().length());
     }
 }

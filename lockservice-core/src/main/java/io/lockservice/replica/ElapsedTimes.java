@@ -39,6 +39,7 @@ final class ElapsedTimes implements Elapsed {
     private final ToLongFunction<String> leaseRemainingMs;
     private final LongUnaryOperator delayRemainingMs;
     private long nowNanos;
+    private long wallMs = -1;
 
     /** The holds without a time are older than this. */
     private long knownFromNanos;
@@ -53,6 +54,16 @@ final class ElapsedTimes implements Elapsed {
     /** Sets the current time for the following calls. */
     void at(long nanos) {
         nowNanos = nanos;
+    }
+
+    /** Sets the time of day for the following calls. */
+    void atWall(long ms) {
+        wallMs = ms;
+    }
+
+    @Override
+    public long wallMs() {
+        return wallMs;
     }
 
     /** {@code command} was applied to {@code state}. */

@@ -97,7 +97,7 @@ public final class Replica {
     /** The wall clock at this step, in milliseconds since 1970; 0 if there is none. */
     private long wallMs;
 
-    /** The latest time that this replica has proposed since it leads. */
+    /** The last time that this replica has proposed since it leads. An earlier one tells the history that the clock was set back. */
     private long proposedWallMs;
 
     /**
@@ -180,6 +180,7 @@ public final class Replica {
     /** Same as {@link #step(List, long)}. If this replica leads, it writes {@code nowMs}, the milliseconds since 1970, into the log. */
     public List<Effect> step(List<Input> inputs, long nanos, long nowMs) {
         wallMs = nowMs;
+        elapsed.atWall(nowMs);
         return step(inputs, nanos);
     }
 
@@ -681,7 +682,7 @@ public final class Replica {
 
         @Override
         public boolean propose(Command command) {
-            if (wallMs > proposedWallMs && term.isServing() && levels.has(Feature.TIMES)) {
+            if (wallMs > 0 && wallMs != proposedWallMs && term.isServing() && levels.has(Feature.TIMES)) {
                 // Commands of the same millisecond share this one, and a cell at rest writes nothing.
                 CommandCodec.encode(new Command.SetTime(wallMs), encoded);
                 proposedWallMs = leadership.propose(encoded.toBytes(), false) ? wallMs : proposedWallMs;

@@ -116,6 +116,12 @@ public enum Feature {
     /** One request raises the counts of a ledger. */
     RAISED_COUNTS(9, Feature.NO_RULES, Start.AFTER_FINISH),
 
+    /**
+     * The history notes which revisions are one large deletion, which times a wrong clock has spoiled, and the ACLs of deleted nodes. A
+     * looser rule brings back no version.
+     */
+    HISTORY_NOTES(9, Feature.NO_RULES, Start.AFTER_FINISH),
+
     /** The cell has an id, which replicas send with their messages. */
     CELL_IDS(9);
 

@@ -258,6 +258,87 @@ final class HistoryTest {
     }
 
     @Test
+    void theLastProtectionCountsAlsoBeforeTheFinishAndIfTheNameIsUsedAgain() {
+        teams = Teams.ofVersion8();
+        begin();
+        put(A, "config/a/deleted-early", "secret");
+        long open = put(A, "config/a/db", "secret");
+        put(A, "config/a/db", "newer");
+        teams.may(A, delete("config/a/deleted-early", false));
+        teams.may(OPERATOR, Teams.setTree("config/a", A));
+        teams.may(A, delete("config/a", true));
+        assertEquals(List.of(), changes(B, "config/a"));
+
+        for (String file : List.of("config/a/db", "config/a/deleted-early")) {
+            teams.mayNot(B, at(file, open));
+            long own = put(B, file, "of b");
+            put(B, file, "newer");
+            teams.mayNot(B, at(file, open));
+            assertWas("secret", A, at(file, open));
+            assertWas("of b", B, at(file, own));
+        }
+    }
+
+    @Test
+    void whatARuleNoLongerKeepsIsGoneAtOnceAndForGood() {
+        for (Request stricter : List.of(
+                keep("config", 0),
+                keep("config", 1),
+                new Request.SetHistoryRule(new HistoryRule(name("config"), 20, 500)),
+                new Request.RemoveHistoryRule(name("config")))) {
+            long secret = put(A, FILE, "secret");
+            put(A, FILE, "two");
+            put(A, FILE, "three");
+            teams.cell.apply(new Command.SetTime(teams.cell.machine.timeMs() + 500));
+
+            for (Request rule : List.of(stricter, keep("config", 20))) {
+                teams.may(OPERATOR, rule);
+                assertFailed(ProblemCode.VERSION_GONE, teams.ask(A, at(FILE, secret)));
+                assertFailed(
+                        ProblemCode.VERSION_GONE,
+                        teams.ask(A, new Request.PlanRollback(name(FILE), Moment.ofRevision(secret), null, false)));
+                assertTrue(versions(A, FILE, false).stream().allMatch(each -> each.revision() > secret));
+            }
+        }
+    }
+
+    @Test
+    void aLooserRuleWaitsUntilTheLeaderHasDroppedALargeHistory() {
+        for (int i = 0; i < 10_001; i++) {
+            put(OPERATOR, "config/f" + i / 20, "text " + i);
+        }
+        teams.may(OPERATOR, keep("config", 0));
+        assertFailed(ProblemCode.BAD_REQUEST, teams.ask(OPERATOR, keep("config", 20)));
+
+        teams.cell.apply(new Command.ForgetVersions(
+                List.copyOf(teams.cell.machine.pastVersions().byAge().keySet())));
+        teams.may(OPERATOR, keep("config", 20));
+    }
+
+    @Test
+    void aLargeDeletionIsListedAsOneChangeAfterTheWritesBetweenItsChunks() {
+        for (int files : List.of(1_200, 5_200)) {
+            teams = Teams.closed();
+            begin();
+            teams.cell.apply(new Command.Continue(500, 0));
+            for (int i = 0; i < files; i++) {
+                put(OPERATOR, "config/large/f" + i, "");
+            }
+            teams.inChunks(delete("config/large", true), () -> put(A, FILE, "at " + teams.cell.machine.revision()));
+
+            List<FileVersion> all = versions(A, "config", false, 700);
+
+            assertEquals(teams.cell.machine.pastVersions().size(), all.size());
+            assertEquals(all.size(), all.stream().distinct().count());
+            assertEquals(
+                    files + 1,
+                    all.stream()
+                            .takeWhile(each -> each.revision() == teams.cell.machine.revision())
+                            .count());
+        }
+    }
+
+    @Test
     void onlyOperatorsAndThoseNamedForChangeSetRulesAndErase() {
         long password = put(A, "config/a/db", "password");
         put(A, "config/a/db", "fixed");

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever happens to a small tree and its rules, each read and each rollback of each past moment is right or is refused. {@link WrittenPast}
+ * Whatever happens to a small tree and its rules, each read and each rollback of each past moment gives what a reader could have seen then, or is refused.
+ * {@link WrittenPast}
  * judges that. See {@link Seeds}.
  */
 final class RandomHistoryTest {
@@ -52,10 +53,7 @@ final class RandomHistoryTest {
     @Test
     void thePastIsRightOrGone() {
         Seeds.sum(seed -> {
-            SplittableRandom random = new SplittableRandom(seed);
-            for (int i = 0; i < LIVES; i++) {
-                new Life(random.split()).run();
-            }
+            live(seed);
             return 0;
         });
         for (String outcome : List.of(
@@ -68,6 +66,13 @@ final class RandomHistoryTest {
                 "rolled back",
                 "rolled back in parts")) {
             assertTrue(outcomes.getOrDefault(outcome, 0) >= 10, () -> "too few of " + outcome + ": " + outcomes);
+        }
+    }
+
+    void live(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        for (int i = 0; i < LIVES; i++) {
+            new Life(random.split()).run();
         }
     }
 
@@ -120,6 +125,9 @@ final class RandomHistoryTest {
             apply(new Command.SetTime(++timeMs));
             call(OPERATOR, new Request.MakeDirectory(NAMES.get(0), false, true));
             call(OPERATOR, new Request.SetHistoryRule(new HistoryRule(oneIn(2) ? ROOT : NAMES.get(0), 3, 0)));
+            if (oneIn(2)) {
+                apply(new Command.Continue(1, 0));
+            }
             for (int i = 1; i <= STEPS; i++) {
                 passTimeSometimes();
                 step();
@@ -186,7 +194,9 @@ final class RandomHistoryTest {
                 case 6 -> apply(new Command.LimitHeap(oneIn(2) ? TINY_HEAP_BYTES : 1 << 30));
                 default -> {
                     PastVersion doomed = any(all);
-                    past.mayForget(doomed.name(), doomed.position().revision());
+                    past.mayForget(
+                            doomed.name(),
+                            machine.state().history().until(doomed).revision());
                     apply(new Command.ForgetVersions(List.of(doomed.position())));
                 }
             }
@@ -317,8 +327,28 @@ final class RandomHistoryTest {
                     past.mayForgetAll();
                 }
                 last = reply == null ? last : reply;
+                if (machine.state().trees().size() > 0) {
+                    betweenChunks();
+                }
             }
             return last;
+        }
+
+        /** Time passes, the replica restarts, the leader drops a version, or somebody writes elsewhere. */
+        private void betweenChunks() {
+            ClientCall write = ClientCall.of(new Request.WriteFile(any(NAMES), content(), Condition.NONE, true, false));
+            if (oneIn(4)) {
+                machine.apply(new Command.SetTime(++timeMs));
+            } else if (oneIn(8)) {
+                machine.become(RandomChunksTest.copy(machine));
+            } else if (oneIn(8) && machine.pastVersions().size() > 0) {
+                machine.apply(new Command.ForgetVersions(
+                        List.of(machine.pastVersions().byAge().lastKey())));
+                past.mayForgetAll();
+            } else if (!machine.holdsBack(write)) {
+                past.note(write, machine.apply(command(write)).reply(), machine);
+                log.add(machine.revision() + " " + write.request());
+            }
         }
 
         private Name anyTop() {

@@ -169,6 +169,82 @@ final class RollbackTest {
     }
 
     @Test
+    void aVersionFromBeforeTheProtectionComesBackOnlyWithTheLastAcls() {
+        put("config/a/changed", "config/b/other");
+        teams.may(A, set("config/a/changed", A, null, null));
+        teams.may(A, set("config/b/other", null, A, null));
+        teams.may(A, delete("config", true));
+        assertRefused(ProblemCode.CANNOT_ROLL_BACK, "config/a/changed", back("config/a", good));
+        assertRefused(ProblemCode.CANNOT_ROLL_BACK, "config/b/other", back("config/b", good));
+
+        teams.may(A, new Request.MakeDirectory(name("config"), false, true));
+        teams.may(A, set("config", A, A, null));
+        rollBack("config", good);
+
+        assertEquals(goodTree, tree());
+    }
+
+    @Test
+    void aDeletedPartThatKeepsNoHistoryIsNamed() {
+        teams.may(OPERATOR, new Request.SetHistoryRule(new HistoryRule(name("config/a/old"), 0, 0)));
+        teams.may(A, delete("config/a", true));
+        assertRefused(ProblemCode.CANNOT_ROLL_BACK, "config/a/old", back("config", good));
+
+        teams.may(A, new Request.MakeDirectory(name("config/a"), false, true));
+
+        assertEquals(List.of("create changed", "create same"), rollBack("config", good));
+    }
+
+    @Test
+    void everyMomentWithinALargeDeletionIsBeforeIt() {
+        teams.cell.apply(new Command.Continue(1, 0));
+        teams.inChunks(delete("config", true), () -> {});
+        long deleted = machine.revision();
+        assertTrue(deleted > good + 2);
+
+        for (long revision = good; revision < deleted; revision++) {
+            assertEquals(plan(back("config", good)), plan(back("config", revision)));
+        }
+        rollBack("config", deleted - 1);
+        assertEquals(goodTree, tree());
+    }
+
+    @Test
+    void aMomentWithinALargeDeletionOfVersion8IsRefusedWithTheRightRevision() {
+        Teams old = Teams.ofVersion8();
+        old.cell.apply(new Command.SetTime(1_000));
+        old.cell.apply(new Command.Continue(500, 0));
+        for (int i = 0; i < 1_200; i++) {
+            old.may(A, write("config/many/" + i % 7 + "/" + i, ""));
+        }
+        long before = old.cell.machine.revision();
+        old.inChunks(delete("config/many", true), () -> {});
+
+        for (long within : List.of(before + 1, before + 2)) {
+            String detail = assertFailed(ProblemCode.CANNOT_ROLL_BACK, old.ask(A, back("config", within)))
+                    .detail();
+            assertTrue(detail.endsWith("revision " + before), detail);
+        }
+        assertEquals(1_208, ((Reply.RollbackPlan) old.may(A, back("config", before))).changes());
+    }
+
+    @Test
+    void aLargeDeletionThatPushesOutItsOwnFirstVersionsIsNotUndoneInPart() {
+        for (int i = 0; i < 100; i++) {
+            put("config/many/" + i);
+        }
+        teams.cell.apply(new Command.LimitHeap(200_000));
+        teams.cell.apply(new Command.Continue(10, 0));
+        teams.inChunks(delete("config/many", true), () -> {});
+
+        String detail = assertFailed(
+                        ProblemCode.VERSION_GONE, teams.ask(A, back("config/many", machine.revision() - 1)))
+                .detail();
+
+        assertTrue(detail.contains("config/many/"), detail);
+    }
+
+    @Test
     void aNodeInUseStays() {
         put("config/a/new/locked");
         teams.may(B, TestCell.acquire("config/a/new/locked", LockMode.EXCLUSIVE, 0));
@@ -202,13 +278,16 @@ final class RollbackTest {
     }
 
     @Test
-    void aFileThatHasGotMoreReadersGoesBackButOneForEverybodyDoesNot() {
+    void aFileWithAnotherAclGoesBackOnlyIfThatAddsNoReader() {
         teams.may(A, set("config/a/changed", A, null, null));
         put("config/a/changed");
         teams.may(A, set("config/a/changed", null, null, null));
         assertRefused(ProblemCode.CANNOT_ROLL_BACK, "config/a/changed", back("config", good));
 
         teams.may(A, set("config/a/changed", "a,b", null, null));
+        assertRefused(ProblemCode.CANNOT_ROLL_BACK, "config/a/changed", back("config", good));
+
+        teams.list(A, "a\nb");
 
         assertEquals(List.of("update changed"), rollBack("config", good));
     }

@@ -168,7 +168,7 @@ final class StateInvariants {
         long contentBytes = 0;
         for (PastVersion past : history.versions().byAge().values()) {
             Version next = history.after(past);
-            assertEquals(past.until(), next.since(), past::toString);
+            assertEquals(history.until(past), next.since(), past::toString);
             assertFalse(past.version().isSameAs(next), past::toString);
             assertTrue(
                     HistoryRules.canKeep(past.name()) && past.until().revision() <= state.revision(), past::toString);
@@ -179,6 +179,14 @@ final class StateInvariants {
         assertEquals(contentBytes, history.versions().contentBytes());
         assertTrue(
                 state.heapLimit().bytes() == 0 || heapBytes <= state.heapLimit().bytes() / 8, "too many versions");
+        history.chunks()
+                .all()
+                .forEach(each -> assertTrue(
+                        each.end() != null
+                                && !history.versions()
+                                        .replacedIn(each.revision())
+                                        .isEmpty(),
+                        each::toString));
         history.horizons()
                 .all()
                 .forEach(each -> assertTrue(

@@ -16,6 +16,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.state.Elapsed;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -30,6 +31,7 @@ final class Teams {
     static final String B = "b";
 
     final TestCell cell = new TestCell();
+    private long lastCallId;
 
     private Teams(int version) {
         cell.apply(new Command.RaiseLevel(ClusterVersion.of(version)));
@@ -58,6 +60,27 @@ final class Teams {
         Teams teams = new Teams(6);
         teams.cell.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
         return teams;
+    }
+
+    /** A cell of version 8 whose members run this version and may still go back. */
+    static Teams ofVersion8() {
+        Teams teams = new Teams(8);
+        teams.cell.apply(new Command.RaiseLevel(new ClusterVersion(Version.CURRENT, 8)));
+        return teams;
+    }
+
+    /** Lets the operator make a write that may need chunks, and runs {@code between} before each of those. */
+    void inChunks(Request request, Runnable between) {
+        ClientCall call = new ClientCall(request, OPERATOR, session(OPERATOR), null, null);
+        lastCallId++;
+        cell.apply(new Command.Client(
+                Feature.OWNERS.rules(), cell.machine.epoch(), new RequestId(2, 1, lastCallId, lastCallId), call));
+        for (Command next = cell.machine.pendingWork().next(0);
+                next != null;
+                next = cell.machine.pendingWork().next(0)) {
+            between.run();
+            cell.apply(next);
+        }
     }
 
     static String session(String principal) {

@@ -12,6 +12,7 @@ import io.lockservice.api.history.HistoryRule;
 import io.lockservice.api.history.Moment;
 import io.lockservice.api.history.RollbackStep;
 import io.lockservice.cell.table.Node;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Hash64;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers all that a tree has ever held, and judges the cell's answers about its past. It reads only the nodes after each command, and
  * nothing of the cell's history. An answer may be "gone" unless the rules must keep the version, but it may never be wrong.
+ * No reader sees a tree between the chunks of its deletion, so this class does not look at it then.
  */
 public final class WrittenPast {
     private static final Held NOTHING = new Held(null, Content.EMPTY);
@@ -43,6 +45,10 @@ public final class WrittenPast {
     /** The rules from each revision on. */
     private final TreeMap<Long, Map<Name, HistoryRule>> rules = new TreeMap<>(Map.of(0L, Map.of()));
 
+    /** The versions that an unfinished deletion may have replaced already. */
+    private final List<Written> going = new ArrayList<>();
+
+    private boolean hasNotes;
     private When now = new When(-1, 0);
     private When rulesChanged = new When(0, 0);
 
@@ -66,6 +72,9 @@ public final class WrittenPast {
         private boolean hasReadAcl;
         private boolean mayBeGone;
         private long shortestKeepMs = Long.MAX_VALUE;
+
+        /** When a deletion in chunks began to replace it. Its age can count from then. */
+        private long goingSinceMs = Long.MAX_VALUE;
 
         /** From this revision on nobody may get it. */
         private long droppedAt = Long.MAX_VALUE;
@@ -96,12 +105,22 @@ public final class WrittenPast {
         if (now.revision() < when.revision()) {
             return;
         }
+        hasNotes = machine.level().has(Feature.HISTORY_NOTES);
+        going.clear();
         if (call != null && reply instanceof Reply.Done) {
             noteRequest(call.request(), when);
         }
         String principal = call == null ? null : ClientCall.nameOf(call.principal());
         machine.subtree(top).forEach(name -> existing.computeIfAbsent(name, first -> notYetWritten()));
         existing.forEach((name, all) -> {
+            if (hasNotes
+                    && machine.state().trees().all().stream()
+                            .anyMatch(tree -> tree.deletes() && tree.span().covers(name))) {
+                Written last = versionsOf(name).get(versionsOf(name).size() - 1);
+                last.goingSinceMs = Math.min(last.goingSinceMs, now.timeMs());
+                going.add(last);
+                return;
+            }
             Node node = machine.state().namespace().find(name);
             add(all, node, when, principal);
             if (add(versionsOf(name), node == null || node.ephemeral() ? null : node, when, principal)) {
@@ -132,6 +151,9 @@ public final class WrittenPast {
             rules.put(when.revision(), changed);
             rulesChanged = when;
             permanent.keySet().forEach(this::applyRule);
+            if (hasNotes) {
+                permanent.keySet().forEach(each -> drop(each, mostOf(each, when.revision())));
+            }
         }
     }
 
@@ -182,6 +204,7 @@ public final class WrittenPast {
     /** A quota or the heap may have taken any version that was replaced so far. */
     public void mayForgetAll() {
         permanent.keySet().forEach(name -> mayForget(name, Long.MAX_VALUE));
+        going.forEach(each -> each.mayBeGone = true);
     }
 
     /** Judges the reply to a read of the history, which the state of revision {@code asOf} has given. */
@@ -374,7 +397,11 @@ public final class WrittenPast {
         return index >= 0
                 && index + 1 < all.size()
                 && !all.get(index).mayBeGone
-                && now.timeMs() - all.get(index + 1).when.timeMs() < all.get(index).shortestKeepMs;
+                && now.timeMs()
+                                - Math.min(
+                                        all.get(index).goingSinceMs,
+                                        all.get(index + 1).when.timeMs())
+                        < all.get(index).shortestKeepMs;
     }
 
     /** Whether the name has kept a history since {@code moment}, and the tree has lost no change since. */

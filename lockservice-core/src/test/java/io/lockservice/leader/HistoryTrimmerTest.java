@@ -72,6 +72,22 @@ final class HistoryTrimmerTest {
         assertEquals(List.of(7), kept("file-1"));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"QUOTAS_CONTENT_BYTES", "QUOTAS_DIRECTORY_CONTENT_BYTES"})
+    void aSharedQuotaTakesFromItsLargestUser(Setting quota) {
+        leader = with(Settings.DEFAULT.with(quota, 3_500));
+        write("a", "small", 1, 7);
+        write("a", "small", 2, 7);
+        for (int i = 1; i <= 6; i++) {
+            write("b", "large", i, 1_000);
+        }
+
+        leader.passMs(ROUND_MS);
+
+        assertEquals(List.of(1), kept("small"));
+        assertEquals(List.of(4, 5), kept("large"));
+    }
+
     @Test
     void theQuotaOfOnePrincipalCostsOthersAndOperatorsNothing() {
         leader = with(Settings.DEFAULT.with(Setting.QUOTAS_PRINCIPAL_CONTENT_BYTES, 2_000));
@@ -89,10 +105,12 @@ final class HistoryTrimmerTest {
     }
 
     @Test
-    void aHeapThatIsFullOnlyWithTheHistoryRefusesNoWrite() {
+    void aHeapThatIsFullOnlyWithTheHistoryRefusesNoWriteAndTakesFromItsLargestUser() {
         long limit = 8 << 20;
         leader.heapLimit(limit);
         leader.passMs(10);
+        write("a", "small", 1, 7);
+        write("a", "small", 2, 7);
         for (int i = 1; i <= 10; i++) {
             write(OPERATOR, "file", i, 100_000);
         }
@@ -104,6 +122,7 @@ final class HistoryTrimmerTest {
         leader.passMs(ROUND_MS);
 
         assertTrue(leader.state().heapBytes() <= limit);
+        assertEquals(List.of(1), kept("small"));
         assertTrue(kept("file").contains(9) && !kept("file").contains(1), kept("file")::toString);
     }
 

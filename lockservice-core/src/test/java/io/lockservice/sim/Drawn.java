@@ -145,6 +145,11 @@ final class Drawn implements Observer, ChosenLog.Reader {
     private void met(ClientCall call, Applied applied, StateMachine state) {
         Request request = call.request();
         use(Feature.RAISED_COUNTS, request instanceof Request.RaiseCounts);
+        use(
+                Feature.HISTORY_NOTES,
+                request instanceof Request.DeleteNode
+                        && state.level().has(Feature.HISTORY_NOTES)
+                        && state.pastVersions().size() > 0);
         use(Feature.ZNODE_ROOT, request instanceof Request.RaiseRevision && applied.reply() instanceof Reply.Done);
         if (request instanceof Request.WriteFile write
                 && applied.reply() instanceof Reply.Written

@@ -112,8 +112,23 @@ public final class Rights {
 
     /** Whether {@code principal} may read a name now, and is in the ACL that it had earlier. {@code readAcl} is null if it had none. */
     public boolean maySee(Name name, @Nullable String readAcl, String principal) {
-        boolean isExempt = ClientCall.isOperator(principal) || principal.equals(ClientCall.REPLICA);
-        return (isExempt || readAcl == null || files.lists(readAcl, principal)) && maySee(name, principal);
+        return isReader(readAcl, principal) && maySee(name, principal);
+    }
+
+    /** Whether an ACL for reading admits {@code principal}. Null admits everybody. */
+    public boolean isReader(@Nullable String readAcl, String principal) {
+        return readAcl == null
+                || ClientCall.isOperator(principal)
+                || principal.equals(ClientCall.REPLICA)
+                || files.lists(readAcl, principal);
+    }
+
+    /** Whether {@code other} lists all whom {@code acl} lists. */
+    public boolean isWithin(String acl, String other) {
+        return acl.equals(other)
+                || files.partsOf(acl).stream()
+                        .flatMap(part -> files.principals(part).stream())
+                        .allMatch(principal -> files.lists(other, principal));
     }
 
     /** Whether {@code principal} may read the event's node, if it has one: by its ACL now, and by the one that it had then. */

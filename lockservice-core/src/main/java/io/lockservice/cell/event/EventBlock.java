@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +47,8 @@ final class EventBlock {
                 out.toBytes(), events.size(), sum, weight, new EventPosition(last.revision(), last.index()));
     }
 
-    /** The block with these {@link #bytes}. Reads each event, and throws {@link io.lockservice.wire.WireException} if one is damaged. */
-    static EventBlock read(byte[] bytes) {
+    /** The block with these {@link #bytes}. Passes on each event, and throws {@link io.lockservice.wire.WireException} if one is damaged. */
+    static EventBlock read(byte[] bytes, Consumer<Event> sink) {
         WireReader in = new WireReader(bytes);
         int count = 0;
         long sum = 0;
@@ -55,6 +56,7 @@ final class EventBlock {
         Event event;
         do {
             event = Values.event(in);
+            sink.accept(event);
             count++;
             sum += EventLog.hash(event);
             weight += weight(event);

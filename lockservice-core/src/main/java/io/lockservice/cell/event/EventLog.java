@@ -46,6 +46,7 @@ public final class EventLog implements Table {
 
     private final HeapLimit limit;
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
+    private final ProtectedDeletions deletions = new ProtectedDeletions();
     private final WireWriter scratch = new WireWriter();
     /** The block that was read last, with its events. Thousands of streams read the same block after a write. */
     private @Nullable Decoded decoded;
@@ -121,6 +122,7 @@ public final class EventLog implements Table {
     public void add(List<Event> events) {
         for (Event event : events) {
             open.add(event);
+            index(event);
             count++;
             kept++;
             openSum += hash(event);
@@ -134,6 +136,17 @@ public final class EventLog implements Table {
                 open = new ArrayList<>();
             }
         }
+    }
+
+    /** A deletion hides only earlier revisions. Leaving out the others makes the index the same after a restart. */
+    private void index(Event event) {
+        if (event.revision() > dropped.revision()) {
+            deletions.note(event);
+        }
+    }
+
+    public ProtectedDeletions deletions() {
+        return deletions;
     }
 
     /** The length of what only {@link io.lockservice.wire.Feature#LARGE_ZNODES} allows. So the blocks of earlier logs stay as they are. */
@@ -158,6 +171,7 @@ public final class EventLog implements Table {
             EventBlock oldest = full.removeFirst();
             kept -= oldest.count();
             dropped = oldest.last();
+            deletions.forgetThrough(dropped.revision());
             sum -= oldest.sum();
             fullBytes -= oldest.weight();
         }
@@ -255,6 +269,7 @@ public final class EventLog implements Table {
     /** Drops all events. Everything up to {@code revision} counts as dropped, so that clients notice the gap. */
     public void forgetThrough(long revision) {
         full.clear();
+        deletions.forgetThrough(revision);
         open = new ArrayList<>();
         kept = 0;
         openLongChars = 0;
@@ -280,7 +295,7 @@ public final class EventLog implements Table {
 
     /** Restores the next block of {@link Copy#inBlocks}. Throws {@link WireException} if it is damaged or out of place. */
     public void restoreBlock(byte[] encoded) {
-        EventBlock block = EventBlock.read(encoded);
+        EventBlock block = EventBlock.read(encoded, this::index);
         long room = BLOCK - count % BLOCK;
         if (!open.isEmpty() || block.count() > room || (block.count() < room && block.weight() < MOST_LONG_CHARS)) {
             throw new WireException("a block of " + block.count() + " events does not fit after event " + count);
@@ -301,7 +316,7 @@ public final class EventLog implements Table {
 
     @Override
     public long heapBytes() {
-        return fullBytes + openBytes;
+        return fullBytes + openBytes + deletions.heapBytes();
     }
 
     @Override
@@ -313,7 +328,7 @@ public final class EventLog implements Table {
 
     /** What a block of {@link Copy#inBlocks} adds to {@link #sum}. Throws {@link WireException} if it is damaged. */
     public static long hashOfBlock(byte[] encoded) {
-        return EventBlock.read(encoded).sum();
+        return EventBlock.read(encoded, event -> {}).sum();
     }
 
     /** A hash of an event. */

@@ -8,12 +8,15 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.history.HistoryRule;
 import io.lockservice.api.history.Moment;
+import io.lockservice.cell.history.DeletionChunks.Chunk;
 import io.lockservice.cell.table.Acl;
+import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +36,18 @@ public final class History {
     /** The versions take at most this part of the {@link HeapLimit}. */
     public static final int HEAP_SHARE = 8;
 
-    /** How many versions one command drops for the heap, so that it is short also when the limit has just fallen. */
+    /** How many versions one command drops for the heap or a rule, so that it is short also when a limit has just fallen. */
     private static final int MOST_DROPPED = 10_000;
+
+    /** A name loses its history rather than get more {@link PastVersion#laterAcls}. */
+    private static final int MOST_LATER_ACLS = 8;
 
     private final Namespace namespace;
     private final HeapLimit limit;
     private final HistoryRules rules = new HistoryRules();
     private final PastVersions versions = new PastVersions();
+    private final DeletionChunks chunks = new DeletionChunks();
+    private final ClockDoubts doubts = new ClockDoubts(versions);
     private final Horizons horizons;
 
     public History(Namespace namespace, HeapLimit limit) {
@@ -60,8 +68,16 @@ public final class History {
         return horizons;
     }
 
+    public DeletionChunks chunks() {
+        return chunks;
+    }
+
+    public ClockDoubts doubts() {
+        return doubts;
+    }
+
     public List<Table> tables() {
-        return List.of(rules, versions, horizons);
+        return List.of(rules, versions, horizons, chunks, doubts);
     }
 
     /** Sets the default rules, unless the history has begun already. */
@@ -112,6 +128,70 @@ public final class History {
                 horizons.removed(name, was.get().acl().read());
             }
         });
+    }
+
+    /** Lets the ACL of a node that {@code revision} has deleted go on protecting the versions at and below its name. */
+    public void protect(Name deleted, String readAcl, long revision, AclRules aclRules) {
+        for (Name name : aclRules.withoutOwnRule(deleted, namesAt(deleted))) {
+            List<PastVersion> all = versions.of(name);
+            PastVersion last = all.get(all.size() - 1);
+            long replacedIn = last.position().revision();
+            // Readers obey the ACL with which a node was deleted anyway. Until this deletion, only that one has
+            // counted.
+            boolean hasItsOwn = permanent(namespace.find(name)) == null
+                    && (replacedIn == revision
+                            || chunks.isUnfinished(replacedIn)
+                            || readAcl.equals(last.version().acl().read()));
+            if (!hasItsOwn && !last.laterAcls().contains(readAcl)) {
+                versions.replaceNewest(last.protectedBy(readAcl));
+                if (last.laterAcls().size() == MOST_LATER_ACLS) {
+                    erase(name);
+                }
+            }
+        }
+    }
+
+    /** The names at and below {@code top} that have versions. */
+    private List<Name> namesAt(Name top) {
+        List<Name> names = new ArrayList<>(versions.namesBelow(top));
+        if (!versions.of(top).isEmpty()) {
+            names.add(top);
+        }
+        return names;
+    }
+
+    /** The command that was just recorded is a chunk of the deletion of {@code top}. */
+    public void noteChunk(Name top, Mark now, boolean isLast) {
+        if (isLast) {
+            List<Chunk> earlier = chunks.all().stream()
+                    .filter(each -> each.end() == null && each.top().equals(top))
+                    .toList();
+            for (Chunk each : earlier) {
+                chunks.put(new Chunk(each.revision(), top, now));
+                forgetIfEmptyChunk(each.revision());
+            }
+            if (!earlier.isEmpty()) {
+                horizons.postpone(top, earlier.get(0).revision(), now);
+            }
+        } else if (!versions.replacedIn(now.revision()).isEmpty()) {
+            chunks.put(new Chunk(now.revision(), top, null));
+        }
+    }
+
+    private void forgetIfEmptyChunk(long revision) {
+        if (chunks.endOf(revision) != null && versions.replacedIn(revision).isEmpty()) {
+            chunks.remove(revision);
+        }
+    }
+
+    /** When clients saw that a version was replaced. */
+    public Mark until(PastVersion past) {
+        Mark end = chunks.endOf(past.position().revision());
+        return end == null ? past.until() : end;
+    }
+
+    /** Drops versions if they exceed their share of the heap. Each command ends with this. */
+    public void fitHeap() {
         for (int i = 0;
                 i < MOST_DROPPED && limit.bytes() > 0 && versions.heapBytes() > limit.bytes() / HEAP_SHARE;
                 i++) {
@@ -142,7 +222,7 @@ public final class History {
         // A name that keeps a history has versions afterwards, so no horizon moves.
         int beyond = versions.of(name).size() - most;
         if (beyond > 0) {
-            versions.drop(name, beyond);
+            dropOldest(name, beyond);
         }
     }
 
@@ -174,15 +254,54 @@ public final class History {
             return;
         }
         PastVersion last = versions.of(name).get(count - 1);
-        versions.drop(name, count);
+        Mark until = until(last);
+        dropOldest(name, count);
         if (versions.of(name).isEmpty()) {
             Node node = namespace.find(name);
             String readAcl = (node == null ? last.version().acl() : node.acl()).read();
+            if (node == null && !last.laterAcls().isEmpty()) {
+                readAcl = last.laterAcls().get(last.laterAcls().size() - 1);
+            }
             if (rules.versionsFor(name) > 0) {
-                horizons.lose(name, last.until(), readAcl);
+                horizons.lose(name, until, readAcl);
             }
             horizons.removed(name, readAcl);
         }
+    }
+
+    private void dropOldest(Name name, int count) {
+        List<PastVersion> oldest = List.copyOf(versions.of(name).subList(0, count));
+        versions.drop(name, count);
+        oldest.forEach(past -> forgetIfEmptyChunk(past.position().revision()));
+    }
+
+    /** How many of a name's oldest versions its rule no longer keeps. They wait for the leader to drop them, and nobody reads them. */
+    public int beyondRule(Name name, long nowMs) {
+        List<PastVersion> all = versions.of(name);
+        HistoryRule rule = rules.ruleFor(name);
+        if (rule == null) {
+            return all.size();
+        }
+        int tooMany = Math.max(0, all.size() - rule.versions());
+        for (int count = all.size(); rule.keepMs() > 0 && count > tooMany; count--) {
+            if (nowMs - all.get(count - 1).replacedAt() >= rule.keepMs()) {
+                return count;
+            }
+        }
+        return tooMany;
+    }
+
+    /** Drops the versions at and below {@code top} that are {@link #beyondRule}. Returns false, and drops none, if they are too many. */
+    public boolean dropBeyondRules(Name top, long nowMs) {
+        List<Name> names = namesAt(top).stream()
+                .filter(name -> beyondRule(name, nowMs) > 0)
+                .limit(MOST_DROPPED + 1)
+                .toList();
+        if (names.stream().mapToLong(name -> beyondRule(name, nowMs)).sum() > MOST_DROPPED) {
+            return false;
+        }
+        names.forEach(name -> drop(name, beyondRule(name, nowMs)));
+        return true;
     }
 
     /** What a name holds now. */
@@ -192,20 +311,30 @@ public final class History {
 
     /** What has replaced {@code past}. */
     public Version after(PastVersion past) {
-        List<PastVersion> all = versions.of(past.name());
-        int next = versions.indexOf(past) + 1;
-        return next < all.size() ? all.get(next).version() : current(past.name());
+        return at(past.name(), versions.indexOf(past) + 1);
     }
 
-    /** What a name held at {@code moment}, or null if that is not known. */
-    public @Nullable Version at(Name name, Moment moment) {
+    /** The version of a name that has {@code index} older ones. The last one is what the name holds now. */
+    public Version at(Name name, int index) {
+        List<PastVersion> all = versions.of(name);
+        return index < all.size() ? all.get(index).version() : current(name);
+    }
+
+    /** The index of the oldest version that was not yet replaced at {@code moment}. */
+    public int indexAt(Name name, Moment moment) {
         List<PastVersion> all = versions.of(name);
         int index = all.size();
-        while (index > 0 && all.get(index - 1).until().isAfter(moment)) {
+        while (index > 0 && until(all.get(index - 1)).isAfter(moment)) {
             index--;
         }
-        Version found = index < all.size() ? all.get(index).version() : current(name);
-        return hasBegun(name, found, moment) ? found : null;
+        return index;
+    }
+
+    /** What a name held at {@code moment}, or null if that is not known, or no longer kept at {@code nowMs}. */
+    public @Nullable Version at(Name name, Moment moment, long nowMs) {
+        int index = indexAt(name, moment);
+        Version found = at(name, index);
+        return index >= beyondRule(name, nowMs) && hasBegun(name, found, moment) ? found : null;
     }
 
     /** Whether {@code version} is known to have begun by {@code moment}. A write without a time was at some time before the history began. */
@@ -225,7 +354,7 @@ public final class History {
         Mark since;
         String author;
         if (!all.isEmpty()) {
-            since = all.get(all.size() - 1).until();
+            since = until(all.get(all.size() - 1));
             author = all.get(all.size() - 1).replacedBy();
         } else {
             Mark horizon = began(name).max(horizons.lostIn(name.parent()));

@@ -118,6 +118,15 @@ public final class Horizons implements Table {
         }
     }
 
+    /** What was forgotten of the deletion of {@code top} while it ran, from the revision {@code first} on, has happened at its end. */
+    void postpone(Name top, long first, Mark end) {
+        Stream.concat(within(top), above(top).filter(each -> top.isAbove(each.lostName())))
+                .filter(each -> each.lost().revision() >= first)
+                .toList()
+                .forEach(old ->
+                        put(new Horizon(old.node(), old.began(), old.lost().max(end), old.lostName(), old.lostAcl())));
+    }
+
     /** When the history of {@code name} began. Entries above its {@code rule} are of other rules. */
     Mark began(Name name, Name rule) {
         Name above = name.parent();

@@ -60,6 +60,19 @@ public final class PastVersions implements Table {
         count(past, 1);
     }
 
+    /** Replaces the newest version of a name by one with the same position. */
+    void replaceNewest(PastVersion past) {
+        List<PastVersion> all = Check.present(byName.get(past.name()), "the name has versions");
+        count(all.set(all.size() - 1, past), -1);
+        byAge.put(past.position(), past);
+        count(past, 1);
+    }
+
+    /** The versions that one revision has replaced. This is a view. */
+    public NavigableMap<EventPosition, PastVersion> replacedIn(long revision) {
+        return byAge().subMap(new EventPosition(revision, 1), true, EventPosition.after(revision), true);
+    }
+
     /** Removes the {@code count} oldest versions of a name. */
     void drop(Name name, int count) {
         List<PastVersion> all = Check.present(byName.get(name), "only a name with versions loses some");

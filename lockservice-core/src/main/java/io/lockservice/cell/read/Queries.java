@@ -12,6 +12,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.TracedNote;
 import io.lockservice.api.codec.ReplySize;
+import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.acl.AclFiles;
@@ -79,8 +80,10 @@ public final class Queries {
             case READ_EVENTS -> events((Request.ReadEvents) request, principal);
             case LIST_HISTORY_RULES -> new HistoryReads(state, rights, principal).rules();
             case LIST_VERSIONS -> new HistoryReads(state, rights, principal).list((Request.ListVersions) request);
-            case READ_VERSION -> new HistoryReads(state, rights, principal).read((Request.ReadVersion) request);
-            case PLAN_ROLLBACK -> new RollbackPlanner(state, rights, (Request.PlanRollback) request, principal).plan();
+            case READ_VERSION ->
+                new HistoryReads(state, rights, principal).read((Request.ReadVersion) request, elapsed.wallMs());
+            case PLAN_ROLLBACK ->
+                new RollbackPlanner(state, rights, (Request.PlanRollback) request, principal).plan(elapsed.wallMs());
             case GET_ACL -> acl(((Request.GetAcl) request).name());
             case TEST_ACL -> rights.answer((Request.TestAcl) request, principal);
             case CHECK_ACLS -> aclPages.answer((Request.CheckAcls) request);
@@ -160,9 +163,11 @@ public final class Queries {
                             + " are no longer kept; read the current state, and continue from the revision of that answer",
                     new Problem.Compacted(events.dropped().revision())));
         }
+        Predicate<Event> isHidden =
+                events.deletions().hiding(after, acl -> rights.isReader(acl, principal), state.rules());
         EventLog.Page page = events.read(
                 after,
-                event -> request.wants(event) && rights.maySee(event, principal),
+                event -> request.wants(event) && rights.maySee(event, principal) && !isHidden.test(event),
                 request.limit(),
                 EVENTS_LOOKED_AT);
         return new Reply.EventPage(page.events(), page.end(), page.complete());

@@ -9,6 +9,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
+import io.lockservice.api.history.HistoryRule;
 import io.lockservice.api.history.RollbackStep;
 import io.lockservice.api.history.RollbackStep.Action;
 import io.lockservice.cell.acl.Rights;
@@ -26,7 +27,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,9 +69,8 @@ final class RollbackPlanner {
     }
 
     /** The caller's right to read the top has been checked. */
-    Reply plan() {
+    Reply plan(long clockMs) {
         Name top = request.name();
-        Problem problem = reads.inFuture(request.to());
         List<Name> names = new ArrayList<>();
         for (Name name : history.versions().namesBelow(top).descendingSet()) {
             if (names.size() == MOST_NAMES) {
@@ -77,6 +79,7 @@ final class RollbackPlanner {
             names.add(name);
         }
         names.add(top);
+        Problem problem = reads.whyNot(request.to(), names, clockMs);
         Long base = request.unchangedSince();
         if (problem == null && base != null && base > state.revision()) {
             problem = Problem.badField(
@@ -90,13 +93,37 @@ final class RollbackPlanner {
         for (int i = 0; problem == null && i < names.size(); i++) {
             problem = plan(names.get(i));
         }
+        if (problem == null) {
+            problem = deletedWithoutHistory();
+        }
         return problem == null ? divided() : new Reply.Failed(problem);
+    }
+
+    /** A rollback leaves alone what keeps no history. But a deleted directory must not seem to be back whole if such a part is missing. */
+    private @Nullable Problem deletedWithoutHistory() {
+        Set<Name> created = Stream.concat(deletions.stream(), writes.stream())
+                .filter(step -> step.action() == Action.CREATE && step.kind() == NodeKind.DIRECTORY)
+                .map(RollbackStep::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        for (HistoryRule rule : history.rules().all()) {
+            Name above = rule.name().parent();
+            if (rule.versions() == 0 && above != null && created.contains(above)) {
+                return reads.mayKnow(rule.name())
+                        ? new Problem(
+                                ProblemCode.CANNOT_ROLL_BACK,
+                                "'" + rule.name()
+                                        + "' keeps no history, so it cannot come back; to get the rest, create the directory '"
+                                        + above + "', then try again")
+                        : hidden();
+            }
+        }
+        return null;
     }
 
     /** Why the names with versions may not be all that have changed; null if they are. */
     private @Nullable Problem incomplete(Name top, boolean hasNamesBelow) {
         Node node = state.namespace().find(top);
-        Version then = history.at(top, request.to());
+        Version then = history.at(top, request.to(), state.timeMs());
         if (node == null && !hasNamesBelow && history.versions().of(top).isEmpty()) {
             return HistoryReads.unknownName(top);
         } else if (!hasNamesBelow
@@ -135,7 +162,7 @@ final class RollbackPlanner {
     }
 
     private Problem gone(Name name, @Nullable String readAcl) {
-        return rights.maySee(name, readAcl, principal) ? reads.gone(name) : hidden();
+        return rights.isReader(readAcl, principal) && reads.mayKnow(name) ? reads.gone(name) : hidden();
     }
 
     private Problem hidden() {
@@ -152,17 +179,18 @@ final class RollbackPlanner {
                 || (!name.equals(request.name()) && history.rules().versionsFor(name) == 0)) {
             return null;
         }
-        Version then = history.at(name, request.to());
+        Version then = history.at(name, request.to(), state.timeMs());
+        int index = history.indexAt(name, request.to());
         Long base = request.unchangedSince();
         boolean isNewer = base != null && now.since().revision() > base;
-        if (!reads.maySee(name, now) || (then != null && !reads.maySee(name, then))) {
+        if (!rights.maySee(name, principal) || (then != null && !reads.maySee(name, index))) {
             return hidden();
         } else if (then == null) {
             // The write of an earlier part can have pushed out the version that it has brought back.
             boolean isDone = isNewer
                     && request.isResumed()
                     && ClientCall.nameOf(principal).equals(now.author());
-            return isDone ? null : gone(name, lastAcl(name, now).read());
+            return isDone ? null : gone(name, null);
         } else if (then.isSameAs(now)) {
             return null;
         } else if (isNewer) {
@@ -172,19 +200,32 @@ final class RollbackPlanner {
                             + "; look at its history, then try again");
         }
         Problem denied = rights.denied(name, Right.WRITE, principal);
-        return denied == null ? replace(name, now, then) : denied;
+        Problem problem =
+                denied == null ? withinOldDeletion(history.versions().of(name).get(index)) : denied;
+        return problem == null ? replace(name, now, then, index) : problem;
     }
 
-    /** The ACLs of a deleted node still protect its name. */
-    private Acl lastAcl(Name name, Version now) {
-        List<PastVersion> all = history.versions().of(name);
-        return (now.kind() != null || all.isEmpty()
-                        ? now
-                        : all.get(all.size() - 1).version())
-                .acl();
+    /** Refuses a moment between two {@link UnnotedChunks}, if {@code wanted} begins the second. */
+    private @Nullable Problem withinOldDeletion(PastVersion wanted) {
+        UnnotedChunks chunks = new UnnotedChunks(state);
+        PastVersion earlier =
+                wanted.name().equals(request.name()) && wanted.version().kind() == NodeKind.FILE
+                        ? null
+                        : chunks.before(wanted);
+        if (earlier == null || earlier.until().isAfter(request.to())) {
+            return null;
+        }
+        long began = 0;
+        for (; earlier != null; earlier = chunks.before(earlier)) {
+            began = earlier.position().revision();
+        }
+        return new Problem(
+                ProblemCode.CANNOT_ROLL_BACK,
+                "that moment is within a large deletion, so only a part of '" + request.name()
+                        + "' would come back; go back to revision " + (began - 1));
     }
 
-    private @Nullable Problem replace(Name name, Version now, Version then) {
+    private @Nullable Problem replace(Name name, Version now, Version then, int index) {
         Node node = state.namespace().find(name);
         boolean isUpdate = now.kind() == then.kind();
         if (node != null && !isUpdate && !makeRoom(node, then)) {
@@ -196,11 +237,16 @@ final class RollbackPlanner {
                                     + "' cannot come back, because an ephemeral node, a lock or a directory with other nodes has its name; delete that first");
         } else if (then.kind() == null) {
             return null;
-        } else if (isUpdate ? wouldPublish(name, then.acl(), now.acl()) : wouldLose(name, then.acl())) {
+        } else if (isUpdate ? wouldPublish(name, index, now.acl().read()) : wouldLose(name, index, name)) {
+            List<String> readers =
+                    reads.protection().readAcls(name, index).stream().distinct().toList();
             return new Problem(
                     ProblemCode.CANNOT_ROLL_BACK,
                     "'" + name + "' had ACLs that it would not have now, and a rollback sets none; "
-                            + (isUpdate ? "" : "create it empty, ") + "give it its ACLs, then try again");
+                            + (isUpdate ? "" : "create it empty, ") + "give it its ACLs, then try again"
+                            + (readers.isEmpty()
+                                    ? ""
+                                    : ". Its readers must be listed in '" + String.join("' and in '", readers) + "'"));
         }
         RollbackStep step = new RollbackStep(
                 name,
@@ -237,28 +283,61 @@ final class RollbackPlanner {
     }
 
     /**
-     * Whether a content that an ACL has protected would come into a file for everybody, or into another file with other readers. A file
-     * that has been there all the time has its new readers from somebody who was allowed to choose them.
+     * Whether somebody who may not read the version at {@code index} could read it in a node with the ACL {@code readers}. A new node of
+     * the name needs one of the old ACLs, because anybody may have created it and chosen an ACL that grows later.
      */
-    private boolean wouldPublish(Name name, Acl then, Acl now) {
-        if (then.read() == null || Objects.equals(then.read(), now.read())) {
-            return false;
+    private boolean wouldPublish(Name name, int index, @Nullable String readers) {
+        List<String> needed = reads.protection().readAcls(name, index);
+        if (needed.isEmpty() || readers == null) {
+            return !needed.isEmpty();
         }
-        return now.read() == null
-                || history.versions().of(name).stream()
-                        .anyMatch(past -> past.until().isAfter(request.to())
-                                && past.version().kind() != NodeKind.FILE);
+        boolean isNewNode = history.versions().of(name).stream()
+                .skip(index)
+                .anyMatch(past -> history.after(past).kind() != past.version().kind());
+        return (isNewNode && !needed.contains(readers))
+                || !needed.stream().allMatch(acl -> rights.isWithin(readers, acl));
     }
 
-    /** Whether a new node would not inherit these ACLs. A file above it makes way for a directory, which must inherit them too. */
-    private boolean wouldLose(Name name, Acl then) {
-        Acl inherited = state.inheritedAcl(name);
-        Name above = state.namespace().inheritsFrom(name);
-        Node parent = above == null ? null : state.namespace().find(above);
-        return Stream.of(Right.values())
-                        .anyMatch(
-                                right -> then.of(right) != null && !Objects.equals(then.of(right), inherited.of(right)))
-                || (parent != null && !parent.isDirectory() && wouldLose(parent.name(), then));
+    /**
+     * Whether a new node with the version at {@code index} would not inherit the last protection of its name.
+     *
+     * @param place the name, or a node above it that may make way for a new directory
+     */
+    private boolean wouldLose(Name name, int index, Name place) {
+        Acl inherited = state.inheritedAcl(place);
+        List<Acl> had = new ArrayList<>(List.of(history.at(name, index).acl()));
+        had.addAll(reads.protection().atDeletions(name, index));
+        for (Right right : Right.values()) {
+            String present = state.aclOf(name).of(right);
+            String last = null;
+            for (Acl each : had) {
+                last = each.of(right) == null ? last : each.of(right);
+            }
+            if ((present != null && !present.equals(inherited.of(right)))
+                    || (right != Right.READ && last != null && !last.equals(inherited.of(right)))) {
+                return true;
+            }
+        }
+        return wouldPublish(name, index, inherited.read()) || wouldLoseAbove(name, index, place);
+    }
+
+    private boolean wouldLoseAbove(Name name, int index, Name place) {
+        for (Name above = state.rules().sourceOf(place);
+                above != null;
+                above = state.rules().sourceOf(above)) {
+            Node node = state.namespace().find(above);
+            if (node != null) {
+                boolean mayGo = !node.isDirectory()
+                        || (node.ephemeral() && node.owner() == null)
+                        || (!node.ephemeral()
+                                && !above.isAbove(request.name())
+                                && history.at(above, history.indexAt(above, request.to()))
+                                                .kind()
+                                        != NodeKind.DIRECTORY);
+                return mayGo && wouldLose(name, index, above);
+            }
+        }
+        return false;
     }
 
     /** Divides the steps into transactions. Only the first one gets its contents. */

@@ -5,6 +5,9 @@ import io.lockservice.api.NodeKind;
 import io.lockservice.api.codec.Fields;
 import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.cell.history.ClockDoubts.Doubt;
+import io.lockservice.cell.history.DeletionChunks.Chunk;
+import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.Horizons.Horizon;
 import io.lockservice.cell.history.Mark;
 import io.lockservice.cell.history.PastVersion;
@@ -12,6 +15,7 @@ import io.lockservice.cell.history.Version;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
+import java.util.List;
 
 /** The values of the checkpoint's records about the history of files. */
 final class HistoryRecords {
@@ -39,6 +43,9 @@ final class HistoryRecords {
         Values.principal(mark(out, version.since()), version.author());
         Values.principal(out.number(past.replacedAt()), past.replacedBy());
         out.text(past.owner());
+        if (!past.laterAcls().isEmpty()) {
+            Fields.list(out, past.laterAcls(), WireWriter::text);
+        }
     }
 
     static PastVersion version(EventPosition position, WireReader in) {
@@ -50,7 +57,43 @@ final class HistoryRecords {
                 Acl.of(in.optionalText(), in.optionalText(), in.optionalText()),
                 mark(in),
                 Values.principal(in));
-        return new PastVersion(name, version, position, in.number(), Values.principal(in), in.text());
+        return new PastVersion(
+                name,
+                version,
+                position,
+                in.number(),
+                Values.principal(in),
+                in.text(),
+                in.remaining() > 0 ? Fields.<String>list(in, WireReader::text) : List.of());
+    }
+
+    /** Follows the rules. A state without these notes has the record of version 8. */
+    static void notes(WireWriter value, List<Chunk> chunks, List<Doubt> doubts) {
+        if (!chunks.isEmpty() || !doubts.isEmpty()) {
+            Fields.list(value, chunks, (out, chunk) -> {
+                Fields.name(out.number(chunk.revision()), chunk.top());
+                Fields.optional(out, chunk.end(), HistoryRecords::mark);
+            });
+            Fields.list(
+                    value,
+                    doubts,
+                    (out, doubt) -> out.number(doubt.fromMs())
+                            .number(doubt.stoodAtMs())
+                            .number(doubt.toMs())
+                            .number(doubt.lastRevision()));
+        }
+    }
+
+    static void notes(WireReader value, History history) {
+        if (value.remaining() > 0) {
+            Fields.<Chunk>list(
+                            value,
+                            in -> new Chunk(
+                                    in.number(), Fields.name(in), Fields.<Mark>optional(in, HistoryRecords::mark)))
+                    .forEach(history.chunks()::put);
+            Fields.<Doubt>list(value, in -> new Doubt(in.number(), in.number(), in.number(), in.number()))
+                    .forEach(history.doubts()::add);
+        }
     }
 
     private static WireWriter mark(WireWriter out, Mark mark) {

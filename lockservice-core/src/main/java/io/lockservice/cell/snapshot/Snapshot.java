@@ -6,6 +6,8 @@ import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.history.ClockDoubts.Doubt;
+import io.lockservice.cell.history.DeletionChunks.Chunk;
 import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.Horizons.Horizon;
 import io.lockservice.cell.history.PastVersion;
@@ -59,6 +61,8 @@ public final class Snapshot implements StateSnapshot {
     private final List<RequestOutcomes.Entry> outcomes;
     private final KeyOutcomes.Copy keys;
     private final @Nullable List<HistoryRule> historyRules;
+    private final List<Chunk> chunks;
+    private final List<Doubt> doubts;
     private final List<Horizon> horizons;
     private final List<PastVersion> versions;
 
@@ -86,6 +90,8 @@ public final class Snapshot implements StateSnapshot {
         keys = dedup.keys().copy();
         History history = state.history();
         historyRules = history.rules().hasBegun() ? history.rules().all() : null;
+        chunks = history.chunks().all();
+        doubts = history.doubts().all();
         horizons = history.horizons().all();
         versions = List.copyOf(history.versions().byAge().values());
     }
@@ -120,7 +126,7 @@ public final class Snapshot implements StateSnapshot {
         records.unfinished(chunkSize, ended, trees);
         records.undelivered(undelivered);
         records.neededVersion(level);
-        records.history(historyRules, horizons, versions);
+        records.history(historyRules, chunks, doubts, horizons, versions);
     }
 
     @Override

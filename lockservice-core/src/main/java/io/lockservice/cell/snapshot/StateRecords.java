@@ -22,6 +22,8 @@ import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.history.ClockDoubts.Doubt;
+import io.lockservice.cell.history.DeletionChunks.Chunk;
 import io.lockservice.cell.history.Horizons.Horizon;
 import io.lockservice.cell.history.PastVersion;
 import io.lockservice.cell.repeat.KeyOutcomes;
@@ -345,9 +347,15 @@ public final class StateRecords {
     }
 
     /** Only a cell whose history has begun has these records. {@code rules} is null before that. */
-    void history(@Nullable List<HistoryRule> rules, List<Horizon> horizons, List<PastVersion> versions) {
+    void history(
+            @Nullable List<HistoryRule> rules,
+            List<Chunk> chunks,
+            List<Doubt> doubts,
+            List<Horizon> horizons,
+            List<PastVersion> versions) {
         if (rules != null) {
             Fields.list(value, rules, HistoryFields::rule);
+            HistoryRecords.notes(value, chunks, doubts);
             put(new byte[] {HISTORY_RULES});
         }
         for (Horizon horizon : horizons) {
@@ -419,6 +427,7 @@ public final class StateRecords {
                     state.history().rules().begin();
                     Fields.<HistoryRule>list(in, HistoryFields::rule)
                             .forEach(state.history().rules()::put);
+                    HistoryRecords.notes(in, state.history());
                 }
                 case ACL_RULES -> {
                     state.rules().makeStrict();

@@ -51,6 +51,7 @@ public final class Change {
     private final List<Told> told = new ArrayList<>();
     private boolean visible;
     private boolean leavesTree;
+    private @Nullable Name chunkOf;
     private boolean isPart;
     private long epochStarted;
     private int rules = Feature.FIRST_RULES;
@@ -106,6 +107,17 @@ public final class Change {
 
     public boolean leavesTree() {
         return leavesTree;
+    }
+
+    /** This command is a chunk of the deletion of {@code top}. It takes a revision, because the history may date the deletion at it. */
+    public void deleteChunkOf(Name top) {
+        chunkOf = top;
+        visible = true;
+    }
+
+    @Nullable
+    Name chunkOf() {
+        return chunkOf;
     }
 
     long grantCount() {

@@ -1,7 +1,7 @@
 package io.lockservice.cell.state;
 
 /**
- * Times that a replica measures itself, for display only. They are not part of the replicated state. All are in
+ * Times that a replica measures itself, for the replies to reads. They are not part of the replicated state. All are in
  * milliseconds, and -1 if unknown.
  */
 public interface Elapsed {
@@ -39,6 +39,11 @@ public interface Elapsed {
 
     /** Time left of the lock-delay of the hold with this token. */
     long delayRemainingMs(long token);
+
+    /** The replica's clock, since 1970. */
+    default long wallMs() {
+        return -1;
+    }
 
     /** Whether the hold with this token has kept out a new request lately. */
     default boolean isBlocking(long token) {

@@ -81,6 +81,10 @@ public final class PendingTrees implements Table {
         trees.put(tree.span().top(), tree);
     }
 
+    boolean has(Name top) {
+        return trees.containsKey(top);
+    }
+
     public void remove(Tree tree) {
         trees.remove(tree.span().top());
     }

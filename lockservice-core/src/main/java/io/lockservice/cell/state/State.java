@@ -164,6 +164,9 @@ public final class State {
 
     /** The time never goes back, although the clock of the next leader may be behind. */
     public void advanceTime(long toMs) {
+        if (history.rules().hasBegun() && has(Feature.HISTORY_NOTES)) {
+            history.doubts().note(toMs, new Mark(revision, timeMs));
+        }
         timeMs = Math.max(timeMs, toMs);
     }
 
@@ -180,13 +183,32 @@ public final class State {
         Reply reply = work.get();
         finish(change);
         if (hasHistory) {
-            String principal = change.author() == null ? null : change.principal();
-            history.record(namespace.endNotes(), new Mark(change.revision(), change.timeMs()), principal);
+            record(namespace.endNotes(), change);
         } else if (timeMs != 0 && has(Feature.HISTORY)) {
             // Without a time, a rollback could not tell whether a moment is before the history began.
             history.begin(new Mark(revision, timeMs));
         }
         return reply;
+    }
+
+    private void record(Map<Name, Optional<Node>> before, Change change) {
+        Mark now = new Mark(change.revision(), change.timeMs());
+        history.record(before, now, change.author() == null ? null : change.principal());
+        if (has(Feature.HISTORY_NOTES)) {
+            for (Name name : change.removed().keySet()) {
+                String readAcl = before.getOrDefault(name, Optional.empty())
+                        .map(was -> was.acl().read())
+                        .orElse(null);
+                if (readAcl != null && !readAcl.equals(aclOf(name).read())) {
+                    history.protect(name, readAcl, now.revision(), rules);
+                }
+            }
+            Name top = change.chunkOf();
+            if (top != null) {
+                history.noteChunk(top, now, !trees.has(top));
+            }
+        }
+        history.fitHeap();
     }
 
     /** The revision grows only if clients can see the change. */

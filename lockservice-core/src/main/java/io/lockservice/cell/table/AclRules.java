@@ -100,6 +100,11 @@ public final class AclRules implements Table {
         return null;
     }
 
+    /** The directory from which a new node of this name gets its ACLs; null for the root, and if a rule gives them. */
+    public @Nullable Name sourceOf(Name name) {
+        return ruleFor(name) == null ? name.shallowParent() : null;
+    }
+
     /** Those of the nodes below {@code top} that are not under a rule of their own. */
     public List<Name> withoutOwnRule(Name top, List<Name> names) {
         return names.stream().filter(name -> !hasRuleBetween(name, top)).toList();

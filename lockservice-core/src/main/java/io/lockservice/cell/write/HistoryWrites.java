@@ -11,6 +11,7 @@ import io.lockservice.cell.history.Mark;
 import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
+import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** Sets and removes the rules of the history, and erases the history of a file. */
@@ -25,6 +26,9 @@ final class HistoryWrites {
 
     Reply setRule(HistoryRule rule, Change change) {
         Problem obstacle = whyNot(rule);
+        if (obstacle == null) {
+            obstacle = finishOldRule(rule.name(), rule);
+        }
         if (obstacle != null) {
             return new Reply.Failed(obstacle);
         }
@@ -58,8 +62,30 @@ final class HistoryWrites {
                     ProblemCode.NOT_FOUND,
                     "there is no history rule for '" + name + "'; lockctl history rules lists them"));
         }
+        Name above = name.parent();
+        Problem obstacle =
+                finishOldRule(name, above == null ? null : history.rules().ruleFor(above));
+        if (obstacle != null) {
+            return new Reply.Failed(obstacle);
+        }
         history.removeRule(name, touch(change));
         return new Reply.Done();
+    }
+
+    /** Drops what the old rule no longer keeps, if the next one would make it readable again. Returns why that must wait, or null. */
+    private @Nullable Problem finishOldRule(Name name, @Nullable HistoryRule next) {
+        HistoryRule old = history.rules().ruleFor(name);
+        boolean keepsMore = next != null
+                && next.versions() > 0
+                && (old == null
+                        || next.versions() > old.versions()
+                        || (old.keepMs() > 0 && (next.keepMs() == 0 || next.keepMs() > old.keepMs())));
+        return !keepsMore || !state.has(Feature.HISTORY_NOTES) || history.dropBeyondRules(name, state.timeMs())
+                ? null
+                : Problem.badField(
+                        "name",
+                        "the cell is still dropping the versions that '" + name
+                                + "' no longer keeps; try again in a minute");
     }
 
     /** Refuses a name that can only be a mistake, so that nobody believes that a password is gone when it is not. */

@@ -14,6 +14,7 @@ import io.lockservice.cell.table.Node;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,9 @@ final class TreeWrites {
         List<Name> chunk = state.pendingWork().nextChunk(tree);
         Name reached = chunk.isEmpty() ? null : chunk.get(chunk.size() - 1);
         ClientCall call = tree.command().call();
+        if (tree.deletes() && state.has(Feature.HISTORY_NOTES)) {
+            change.deleteChunkOf(tree.span().top());
+        }
         if (tree.deletes() && evicts(reached == null ? tree.span().top() : reached, change)) {
             return null;
         } else if (tree.isAllowed()) {

@@ -3,6 +3,7 @@ package io.lockservice.sim.invariant;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
@@ -55,7 +56,14 @@ public final class PastIsRightOrGone implements ChosenLog.Reader {
 
     /** A client has got this answer to a read of the history. */
     public void told(ClientCall call, Answer answer) {
-        past.judge(call, answer.reply(), answer.revision());
+        // The clocks of the replicas differ by up to a minute, so a time may be refused.
+        boolean isTimeRefused = call.request() instanceof Request.ReadVersion read
+                && read.moment().isTime()
+                && answer.reply() instanceof Reply.Failed failed
+                && failed.problem().code() == ProblemCode.BAD_REQUEST;
+        if (!isTimeRefused) {
+            past.judge(call, answer.reply(), answer.revision());
+        }
     }
 
     /** A client is about to send the transaction of a plan, which it has got at revision {@code asOf}. */

@@ -513,7 +513,10 @@ final class Mutants {
                     "case CHANGE -> isCreator(name, principal);",
                     "case CHANGE -> true;"),
             new Mutant(
-                    "a team sees the events of a deleted secret", "cell/acl/Rights", "readAcl == null ||", "true ||"),
+                    "a team sees the events of a deleted secret",
+                    "cell/acl/Rights",
+                    "return readAcl == null",
+                    "return true"),
             new Mutant(
                     "a team deletes the lock of another",
                     "cell/acl/OwnershipChecks",
@@ -558,13 +561,13 @@ final class Mutants {
             new Mutant(
                     "a deleted file is forgotten without a note in the horizons",
                     "cell/history/History",
-                    "horizons.lose(name, last.until(), readAcl);",
-                    "if (node != null) { horizons.lose(name, last.until(), readAcl); }"),
+                    "horizons.lose(name, until, readAcl);",
+                    "if (node != null) { horizons.lose(name, until, readAcl); }"),
             new Mutant(
                     "an earlier version is read without its ACL",
                     "cell/read/HistoryReads",
-                    "rights.maySee(name, version.acl().read(), principal)",
-                    "rights.maySee(name, principal)"),
+                    "rights.isReader(acl, principal)",
+                    "true"),
             new Mutant(
                     "the leader drops a version that its rule keeps",
                     "leader/HistoryTrimmer",

@@ -451,7 +451,7 @@ paths:
           schema: {type: integer, format: int64, minimum: 0}
         - name: time
           in: query
-          description: reads the file as it was at this time
+          description: reads the file as it was at this time. A time that a wrong clock has made uncertain gets `400`
           schema: {type: string, format: date-time}
         - $ref: '#/components/parameters/Cache'
         - $ref: '#/components/parameters/Consistency'
@@ -912,7 +912,7 @@ paths:
       operationId: listVersions
       tags: [history]
       summary: List the versions of a file, or the changes at and below a directory
-      description: The list has a version only if you may read its name now, and its ACL let you read it then.
+      description: The list has a version only if you may read its name now, and its ACL let you read it then and at its deletion.
       parameters:
         - name: deleted
           in: query
@@ -970,8 +970,8 @@ paths:
         A request does one transaction of up to 500 changes and 1 MiB, with your rights. If more are needed, it changes nothing unless
         `inParts` is true. A request that changes nothing keeps no result under its idempotency key. It counts against the rate like one
         transaction, and covers up to 50,000 names with a history. It leaves alone the names for which a deeper rule keeps no history. It
-        refuses to bring a node back without the ACLs that it had, and to put protected content into a file that everybody may read. A dry
-        run does not check quotas.
+        refuses to bring a directory back without such a name in it, to bring a node back without its last ACLs, and to show a content to
+        somebody who may not read that version. A dry run does not check quotas.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -2272,7 +2272,7 @@ components:
       description: It needs either `revision` or `time`.
       properties:
         revision: {type: integer, format: int64, minimum: 0, description: goes back to just after this revision}
-        time: {type: string, format: date-time, description: goes back to this time}
+        time: {type: string, format: date-time, description: goes back to this time. One that a wrong clock has made uncertain gets `400`}
         dryRun: {type: boolean, default: false, description: only lists the changes}
         unchangedSince:
           type: integer
