@@ -34,8 +34,14 @@ record BackupCutoff(long slot, long timeMs) {
         for (long startSlot : data.startSlots().headSet(slot, false).descendingSet()) {
             RestoredCheckpoint start = data.stateAfter(startSlot);
             if (start != null && start.state().timeMs() < timeMs) {
+                LoggedClocks clocks =
+                        new LoggedClocks(timeMs, start.slot(), start.state().timeMs());
                 ChosenLog log = data.readLog(start, entry -> applyIfBefore(entry, start.state()));
                 refuseUnlessReached(data, log, start.state().timeMs());
+                if (timeMs != NONE) {
+                    data.readLog(start, clocks::read);
+                    clocks.refuseIfInDoubt();
+                }
                 return new RestoredCheckpoint(log.slot(), log.configuration(), start.state());
             }
         }

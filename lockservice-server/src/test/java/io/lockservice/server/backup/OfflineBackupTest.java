@@ -275,6 +275,24 @@ final class OfflineBackupTest {
     }
 
     @Test
+    void aTimeAroundWhichAClockWentBackIsRefusedWithItsSlots() throws IOException {
+        choose(second(1), write("a"));
+        choose(second(3), write("b"));
+        choose(second(40), write("ahead"));
+        choose(second(10), write("good"));
+        choose(second(20), write("bad"));
+        choose(second(50), write("c"));
+        choose(second(55), write("d"));
+        stop();
+        expectRefusal("slots 4 to 5 cannot be trusted", "--before-time", "2026-06-01T12:00:15Z");
+        expectRefusal("slots 5 to 7 cannot be trusted", "--before-time", "2026-06-01T12:00:45Z");
+        backUp("--before-time", "2026-06-01T12:00:02Z");
+        expectStateAfter(2);
+        backUp("--before-time", "2026-06-01T12:00:52Z");
+        expectStateAfter(7);
+    }
+
+    @Test
     void aLogWithoutTimesHasNoPointInTime() throws IOException {
         choose(write("a"));
         stop();
