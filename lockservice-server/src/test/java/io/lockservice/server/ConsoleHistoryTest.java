@@ -214,6 +214,31 @@ class ConsoleHistoryTest {
     }
 
     @Test
+    void aRollbackThatDeletesItsDirectoryAsksForTheNameAlsoIfItsPlanIsLong() throws Exception {
+        for (int files : List.of(0, 1_100)) {
+            String leaf = "young" + files;
+            put(leaf + "/first", "x");
+            for (int from = 0; from < files; from += 100) {
+                together(IntStream.range(from, from + 100)
+                        .mapToObj(i -> write(leaf + "/f" + i, "x"))
+                        .toList());
+            }
+            open(leaf);
+            for (int page = 1; page <= files / 500; page++) {
+                browser.button("Next");
+                browser.await("created f" + (files - 100 - 500 * page));
+            }
+            browser.click("(//button[.='Go back to before this'])[last()]");
+            browser.await("because it did not exist then.");
+            browser.type("to confirm", "young" + Browser.ENTER);
+            browser.await("Type " + leaf + " to delete it.");
+            assertEquals("x", content(leaf + "/first"));
+            browser.type("to confirm", files + Browser.ENTER);
+            browser.await(DONE);
+        }
+    }
+
+    @Test
     void aDeletedFileIsFoundAndRestoredWithItsDirectory() throws Exception {
         put("lost/stays", "");
         put("lost/deep/er/file", "precious");

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,6 +197,43 @@ class HistoryCommandsTest {
             Ran.with(reader, "", words("rollback /ls/local/config --to " + old.path("modifiedRevision")))
                     .failed(1, "(permission-denied)");
         }
+    }
+
+    @Test
+    void aRollbackThatDeletesItsTargetAsksOnlyAtATerminal() {
+        String line = "rollback ~ --to " + (put("a", "1") - 1);
+        for (String answer : List.of("no\n", "\n", "")) {
+            Ran.answering(cell.urls(), answer, words(line)).failed(1, "Delete it? [y/N]");
+        }
+        Ran.answering(cell.urls(), "", words(line + " --dry-run")).succeeded();
+        put("b", "2");
+        Ran.answering(cell.urls(), "", words("rollback ~ --to previous")).succeeded();
+        assertEquals("a\n", run("ls ~").out());
+
+        for (Supplier<Ran> deletion : List.<Supplier<Ran>>of(
+                () -> Ran.answering(cell.urls(), "y\n", words(line)),
+                () -> Ran.answering(cell.urls(), "", words(line + " --yes")),
+                () -> run(line))) {
+            put("a", "1");
+            deletion.get().succeeded();
+            run("ls ~").failed(1, "(no-such-node)");
+        }
+    }
+
+    @Test
+    void aLargeTreeIsAskedForAndComesBackWhole(@TempDir Path local) throws IOException {
+        long before = put("stays", "");
+        for (int i = 0; i < 1_200; i++) {
+            LocalFiles.write(local, "f" + i, new byte[0]);
+        }
+        run("import '" + local + "' ~/large").succeeded();
+        Ran.answering(cell.urls(), "no\n", words("rollback ~/large --to " + before))
+                .failed(1, "Delete it?");
+
+        run("rm -r ~/large").succeeded();
+        run("rollback ~/large --quiet --to previous").succeeded();
+
+        assertEquals(1_200, run("ls ~/large").out().lines().count());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.client.cli.shell.Console;
+import io.lockservice.client.cli.shell.StandardInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +28,20 @@ record Ran(int status, String out, String err) {
     }
 
     static Ran with(Map<String, String> environment, String input, String... arguments) {
-        return with(environment, input, new ByteArrayOutputStream(), arguments);
+        return with(environment, streamOf(input), new ByteArrayOutputStream(), arguments);
+    }
+
+    /** Runs a command line at a terminal, where the user types {@code answer}. */
+    static Ran answering(String[] urls, String answer, String... arguments) {
+        return with(
+                Map.of("LOCKSERVICE_CELL", String.join(",", urls)),
+                new StandardInput.Typed(streamOf(answer)),
+                new ByteArrayOutputStream(),
+                arguments);
+    }
+
+    private static InputStream streamOf(String input) {
+        return new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Runs a command line, and lets {@code action} happen while it prints these words to standard error. */
@@ -41,15 +55,14 @@ record Ran(int status, String out, String err) {
                 }
             }
         };
-        Ran ran = with(Map.of("LOCKSERVICE_CELL", String.join(",", urls)), "", err, arguments);
+        Ran ran = with(Map.of("LOCKSERVICE_CELL", String.join(",", urls)), streamOf(""), err, arguments);
         assertTrue(hasHappened.get(), ran::toString);
         return ran;
     }
 
     private static Ran with(
-            Map<String, String> environment, String input, ByteArrayOutputStream err, String... arguments) {
+            Map<String, String> environment, InputStream in, ByteArrayOutputStream err, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         Console console = new Console(
                 in,
                 new PrintStream(out, false, StandardCharsets.UTF_8),

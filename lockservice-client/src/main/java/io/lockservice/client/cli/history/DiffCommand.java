@@ -87,8 +87,11 @@ public final class DiffCommand extends PastCommand {
                     "the cell keeps no change of " + top + " up to " + Moments.text(to)
                             + "; `lockctl history rules` lists what keeps a history");
         }
-        requireComplete(cell, top, from);
-        if (givenTo != null) {
+        // The list has the last change, but perhaps not all names of a large one.
+        if (givenFrom != null || names.size() > 1) {
+            requireComplete(cell, top, from);
+        }
+        if (givenTo != null && (givenFrom != null || to.isTime())) {
             requireComplete(cell, top, to);
         }
 
@@ -103,11 +106,11 @@ public final class DiffCommand extends PastCommand {
     }
 
     /**
-     * The list lacks a file whose versions are all gone. Only the plan of a rollback notices that, and it needs a leader. The last change
-     * needs no such check, because the list has it.
+     * The list lacks a file whose versions are all gone. Only the plan of a rollback notices that, or a time that cannot be trusted.
+     * It needs a leader.
      */
     private void requireComplete(TreeCalls cell, String top, Moment since) throws InterruptedException {
-        if (givenFrom == null || shell().options().stale().isGiven()) {
+        if (shell().options().stale().isGiven()) {
             return;
         }
         try {

@@ -2,10 +2,17 @@ package io.lockservice.client.cli.history;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.history.Moment;
 import io.lockservice.api.history.RollbackStep;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.HistoryApi;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.tree.ChangeReport;
@@ -13,6 +20,7 @@ import io.lockservice.client.cli.tree.TextDifference;
 import io.lockservice.client.cli.tree.TreeCalls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,10 +42,16 @@ import picocli.CommandLine.Parameters;
                     + " that a change of the clocks has left out or repeated."
         })
 public final class RollbackCommand extends PastCommand {
+    private static final String PREVIOUS = "previous";
+
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory, which may have been deleted")
     private String name = "";
 
-    @Option(names = "--to", required = true, paramLabel = Moments.LABEL, description = Moments.FORMS)
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = Moments.LABEL,
+            description = Moments.FORMS + ", or " + PREVIOUS + " for just before the last change")
     private String givenTo = "";
 
     @Option(
@@ -57,6 +71,11 @@ public final class RollbackCommand extends PastCommand {
     @Option(names = "--quiet", description = "prints only a summary of the changes, and no progress")
     private boolean isQuiet;
 
+    @Option(
+            names = {"-y", "--yes"},
+            description = "does not ask at a terminal before it deletes NAME itself")
+    private boolean isConfirmed;
+
     public RollbackCommand(Shell shell) {
         super(shell);
     }
@@ -64,8 +83,17 @@ public final class RollbackCommand extends PastCommand {
     @Override
     void work(TreeCalls cell) throws InterruptedException {
         String top = named(name);
-        Moment to = Moments.read(shell(), "--to", givenTo);
+        Moment to = givenTo.equals(PREVIOUS) ? beforeLastChange(cell, top) : Moments.read(shell(), "--to", givenTo);
         HistoryApi.Rollback plan = cell.call(HistoryApi.planRollback(top, to, unchangedSince));
+        if (!isDryRun
+                && !isConfirmed
+                && console().canAsk()
+                && deletesTop(cell, top, to, plan)
+                && !console()
+                        .confirms(top + " did not exist at " + Moments.text(to)
+                                + ", so this deletes it with all that is in it. Delete it?")) {
+            throw CommandFailure.refused("not-confirmed", "nothing was changed; `lockctl history` lists the revisions");
+        }
         ObjectNode summary = JsonNodeFactory.instance.objectNode();
         summary.set("to", Moments.json(to));
         List<String> kept = plan.changes().stream()
@@ -91,6 +119,46 @@ public final class RollbackCommand extends PastCommand {
         report(cell, to, plan, result, summary.put("undo", undo));
         if (undo != null && !shell().json()) {
             console().line("to undo this: " + undo);
+        }
+    }
+
+    /** A page can be empty although later ones are not. */
+    private static Moment beforeLastChange(TreeCalls cell, String top) throws InterruptedException {
+        ApiCall<Raw<HistoryApi.Versions>> first =
+                HistoryApi.listVersions(top, false, 1).raw();
+        for (ApiCall<Raw<HistoryApi.Versions>> next = first; next != null; ) {
+            Raw<HistoryApi.Versions> page = cell.call(next);
+            if (!page.value().versions().isEmpty()) {
+                return Moment.ofRevision(
+                        Math.max(0, page.value().versions().get(0).revision() - 1));
+            }
+            next = Pages.after(first, page);
+        }
+        throw CommandFailure.refused(
+                ProblemCode.VERSION_GONE.label(),
+                "the cell keeps no change of " + top + "; `lockctl history rules` lists what keeps a history");
+    }
+
+    /** Also true if only a lock saves the emptied top. A long plan does not list the top, so this asks what the name held. */
+    private static boolean deletesTop(TreeCalls cell, String top, Moment to, HistoryApi.Rollback plan)
+            throws InterruptedException {
+        List<HistoryApi.Change> deletions = plan.changes().stream()
+                .filter(each -> each.action().equals(RollbackStep.Action.DELETE.label()))
+                .toList();
+        if (deletions.isEmpty()) {
+            return false;
+        }
+        try {
+            cell.content(top, to);
+            return true;
+        } catch (LockServiceException refusal) {
+            if (!Problems.isCode(refusal, Set.of(ProblemCode.NOT_A_FILE, ProblemCode.NO_SUCH_NODE))) {
+                throw refusal;
+            }
+            // The cell writes its own name in place of "local".
+            int depth = new Name(top).depth();
+            return Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)
+                    || deletions.stream().anyMatch(each -> new Name(each.name()).depth() == depth);
         }
     }
 

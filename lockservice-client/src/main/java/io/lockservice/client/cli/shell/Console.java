@@ -2,7 +2,10 @@ package io.lockservice.client.cli.shell;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.text.ControlCharacters;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -66,6 +69,23 @@ public record Console(
     public void note(String text) {
         err.println("lockctl: " + plain(text));
         err.flush();
+    }
+
+    /** Whether a person is there to answer a question. */
+    public boolean canAsk() {
+        return in instanceof StandardInput.Typed;
+    }
+
+    /** Asks on standard error, and returns whether the answer is yes. */
+    public boolean confirms(String question) {
+        err.print("lockctl: " + plain(question) + " [y/N] ");
+        err.flush();
+        try {
+            String answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+            return answer != null && answer.strip().matches("(?i)y|yes");
+        } catch (IOException noAnswer) {
+            return false;
+        }
     }
 
     /** Whether the reader of the output has closed it, as in {@code lockctl ls | head}. That is no error. */

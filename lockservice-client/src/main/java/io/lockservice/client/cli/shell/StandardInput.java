@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.shell;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,13 +10,20 @@ import java.nio.file.Path;
 public final class StandardInput {
     private StandardInput() {}
 
+    /** Input that a person types who also sees the output. */
+    public static final class Typed extends FilterInputStream {
+        public Typed(InputStream keyboard) {
+            super(keyboard);
+        }
+    }
+
     /**
      * Returns standard input. If a shell has closed it with {@code <&-}, the JVM reuses its file descriptor for a file of its
      * own. Reading that file would store the wrong bytes or crash the JVM, so this method then returns a closed stream.
      */
     public static InputStream open() {
         if (!isClosed()) {
-            return System.in;
+            return hasTerminal() ? new Typed(System.in) : System.in;
         }
         InputStream closed = InputStream.nullInputStream();
         try {
@@ -24,6 +32,18 @@ public final class StandardInput {
             throw new UncheckedIOException(never);
         }
         return closed;
+    }
+
+    /** Whether input and output are a terminal. Java 22 to 24 have a console also if they are not. */
+    @SuppressWarnings("SystemConsoleNull")
+    private static boolean hasTerminal() {
+        Object console = System.console();
+        try {
+            return console != null
+                    && (boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException beforeJava22) {
+            return true;
+        }
     }
 
     /** Whether standard input was closed when this process started. */
