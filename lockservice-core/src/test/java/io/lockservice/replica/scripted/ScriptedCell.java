@@ -1,8 +1,10 @@
 package io.lockservice.replica.scripted;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.PaxosMessageCodec;
+import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
 import io.lockservice.wire.Version;
@@ -51,7 +53,7 @@ public final class ScriptedCell {
      * @param version that the sender runs
      * @param to its receiver
      */
-    public record Sent(int from, long data, int version, int to, Message message) {}
+    public record Sent(int from, long data, CellId cellId, int version, int to, Message message) {}
 
     /** A cell of replicas 1 to {@code founderCount}. It is founded once all of them have been started. */
     public ScriptedCell(int founderCount) {
@@ -153,7 +155,8 @@ public final class ScriptedCell {
 
     private void deliver(Sent sent) {
         ScriptedReplica to = replicas.get(sent.to());
-        if (to != null) {
+CellIdentity.Sender sender = new CellIdentity.Sender(sent.from(), sent.data(), sent.cellId());
+        if (to != null && to.isRunning() && to.running().identity().judge(sender, List.of(sent.message())) == CellIdentity.Verdict.ADMIT) {
             to.give(new Input.Received(
                     sent.from(), sent.data(), Math.min(sent.version(), paxosVersion), asReceived(sent.message())));
         }

@@ -42,6 +42,7 @@ public final class ScriptedReplica {
     private final ScriptedDisk disk;
     private Configuration configuration;
     private long dataIncarnation;
+    private CellId cellId = CellId.NONE;
     private long incarnation;
     private Settings settings = Settings.DEFAULT.with(CALLS_MAX_OPEN, 100_000).with(DIGEST_EVERY_SLOTS, 1_000_000);
     private int version = Version.CURRENT;
@@ -120,7 +121,7 @@ public final class ScriptedReplica {
                         100L * id + incarnation,
                         settings)
                 .after(new EarlierProcesses(
-                        Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, followsFirstVersion, CellId.NONE))
+                        Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, followsFirstVersion, cellId))
                 .running(version);
         grantedLeaseMs = leaseMs;
         replica = new Replica(own, disk.open(maxContentBytes), disk::replay, nanos);
@@ -142,6 +143,7 @@ public final class ScriptedReplica {
     public void emptyDisk() {
         kill();
         disk.clear();
+        cellId = CellId.NONE;
         dataIncarnation += 1_000;
     }
 
@@ -311,7 +313,9 @@ public final class ScriptedReplica {
 
     private void carryOut(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            cell.send(new ScriptedCell.Sent(id, dataIncarnation, version, send.to(), send.message()));
+CellId sent = running().identity().id();
+cellId = sent.isKnown() ? sent : cellId;
+            cell.send(new ScriptedCell.Sent(id, dataIncarnation, sent, version, send.to(), send.message()));
         } else if (effect instanceof Effect.Respond respond) {
             answers.put(respond.callId(), respond.answer());
         } else if (effect instanceof Effect.StopReplica stop) {

@@ -54,7 +54,7 @@ final class UpgradeTest {
     private static final byte[] LARGE = new byte[300_000];
     private static final byte[] NO_BODY = {};
 
-    /** The newest release from which an upgrade has to be finished. */
+    /** The last release that recorded no cluster version. */
     private static final int PREVIOUS = 6;
 
     private static final String SETTING = "/v1/files/ls/local/config/app";
@@ -215,6 +215,7 @@ final class UpgradeTest {
         restartOneByOne(workload);
         assertEverythingIsThere();
         awaitLevel(Version.CURRENT);
+        String cellId = cell.awaitCell(now -> now.path("id").isTextual()).get("id").asText();
         writeSetting("before the finish");
         assertEarlierVersion(release, written);
         // This version has its own rules for locks. Version 1 must still be able to read them.
@@ -233,6 +234,7 @@ final class UpgradeTest {
                 client.ask("GET", "/v1/locks/ls/local/jobs/nightly", null, NO_BODY)
                         .status());
         assertRollbackAfterTheFinish();
+        assertEquals(cellId, cell.awaitCell(now -> true).get("id").asText());
     }
 
     private long writeSetting(String text) throws Exception {
