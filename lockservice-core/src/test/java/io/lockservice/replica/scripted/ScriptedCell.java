@@ -155,8 +155,10 @@ public final class ScriptedCell {
 
     private void deliver(Sent sent) {
         ScriptedReplica to = replicas.get(sent.to());
-CellIdentity.Sender sender = new CellIdentity.Sender(sent.from(), sent.data(), sent.cellId());
-        if (to != null && to.isRunning() && to.running().identity().judge(sender, List.of(sent.message())) == CellIdentity.Verdict.ADMIT) {
+        CellIdentity.Sender sender = new CellIdentity.Sender(sent.from(), sent.data(), sent.cellId());
+        if (to != null
+                && to.isRunning()
+                && to.running().identity().judge(sender, List.of(sent.message())) == CellIdentity.Verdict.ADMIT) {
             to.give(new Input.Received(
                     sent.from(), sent.data(), Math.min(sent.version(), paxosVersion), asReceived(sent.message())));
         }

@@ -313,8 +313,8 @@ public final class ScriptedReplica {
 
     private void carryOut(Effect effect) {
         if (effect instanceof Effect.Send send) {
-CellId sent = running().identity().id();
-cellId = sent.isKnown() ? sent : cellId;
+            CellId sent = running().identity().id();
+            cellId = sent.isKnown() ? sent : cellId;
             cell.send(new ScriptedCell.Sent(id, dataIncarnation, sent, version, send.to(), send.message()));
         } else if (effect instanceof Effect.Respond respond) {
             answers.put(respond.callId(), respond.answer());

@@ -1,6 +1,7 @@
 package io.lockservice.server.backup;
 
 import io.lockservice.api.PercentText;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.storage.checkpoint.BackupFile;
 import io.lockservice.server.storage.files.DirectoryFiles;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
 /**
  * The backups of one cell, {@code <cell>-<revision>-<time>.checkpoint}, in a directory that other cells, and the other
  * replicas of this one, may use too. Files of other cells are never changed. Only its owner can read a backup.
+ * A hidden file beside each backup has the id of its cell, because a restored copy has the same name.
  *
  * <p>Threading: not thread-safe. All methods block, even forever if a network disk hangs.
  */
@@ -49,6 +52,7 @@ final class BackupDirectory {
     private final Pattern pattern;
     private final String unfinished;
     private final Disk disk;
+    private CellId cellId = CellId.NONE;
 
     /** Returns the free space of a disk. */
     interface Disk {
@@ -76,6 +80,23 @@ final class BackupDirectory {
         unfinished = "." + prefix + replicaId + ".unfinished";
     }
 
+    /** Sets the id of this cell. A backup without an id counts as one of every cell with this name. */
+    void cellId(CellId id) {
+        cellId = id;
+    }
+
+    private static Path idFile(Path backup) {
+        return backup.resolveSibling("." + backup.getFileName() + ".cell-id");
+    }
+
+    private boolean isOwn(Path backup) {
+        try {
+            return Files.readString(idFile(backup)).equals(cellId.toString());
+        } catch (IOException unreadable) {
+            return unreadable instanceof NoSuchFileException;
+        }
+    }
+
     /** Converts the cell's name to a valid file name. Different cells get different names. */
     private static String fileName(String cell) {
         String plain = PercentText.encode(cell).replace("/", "%2F");
@@ -97,7 +118,7 @@ final class BackupDirectory {
         try (Stream<Path> files = Files.list(directory)) {
             files.forEach(file -> {
                 Matcher name = pattern.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()) {
+                if (name.matches() && isOwn(file)) {
                     addTo(found, file, name);
                 }
             });
@@ -143,6 +164,10 @@ final class BackupDirectory {
             BackupFile.expect(copy, stored.name());
             Path file = directory.resolve(
                     prefix + stored.revision() + "-" + TIME.format(now.atOffset(ZoneOffset.UTC)) + ".checkpoint");
+            if (cellId.isKnown()) {
+                // The id is not private, because the replicas on a shared disk may run as different users.
+                Files.writeString(idFile(file), cellId.toString(), StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+            }
             Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
             DirectoryFiles.force(directory);
             return file;
@@ -188,6 +213,7 @@ final class BackupDirectory {
                 .toList();
         for (Backup old : others.subList(0, Math.max(0, others.size() - (count - 1)))) {
             Files.deleteIfExists(old.file());
+            Files.deleteIfExists(idFile(old.file()));
         }
     }
 

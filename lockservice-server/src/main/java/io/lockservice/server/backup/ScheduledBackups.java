@@ -147,6 +147,7 @@ public final class ScheduledBackups implements AutoCloseable {
             return;
         }
         busySinceNanos = clocks.nanos().getAsLong();
+        target.cellId(now.cellId());
         try {
             if (isDue(target, now.revision())) {
                 underWay = true;

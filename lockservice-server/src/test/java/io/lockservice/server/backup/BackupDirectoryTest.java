@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.process.Needs;
 import io.lockservice.server.driver.CheckpointStorage;
@@ -41,6 +42,25 @@ class BackupDirectoryTest {
     @BeforeEach
     void aDirectory() throws IOException {
         target = Files.createDirectory(temporary.resolve("backups"));
+    }
+
+    @Test
+    void aCopyOfTheCellNeitherCountsNorDeletesItsBackups() throws Exception {
+        BackupDirectory production = directory("test");
+        BackupDirectory copy = directory("test");
+        production.cellId(new CellId(-1));
+        copy.cellId(new CellId(-2));
+        Path kept = production.add(backups.take(), NOW, () -> false);
+
+        for (int second = 1; second <= 2; second++) {
+            copy.keepNewest(1, copy.add(backups.take(), NOW.plusSeconds(second), () -> false), 9);
+        }
+
+        assertEquals(
+                List.of(kept),
+                production.all(9).stream().map(BackupDirectory.Backup::file).toList());
+        assertEquals(1, copy.all(9).size());
+        assertEquals(4, names().size(), "two backups with their ids");
     }
 
     @Test

@@ -40,7 +40,9 @@ final class StagingCopyTest {
             production.startAll();
             production.awaitAllReady();
             RetryingClient client = new RetryingClient(production, 1, () -> {});
-            assertEquals(201, client.ask("PUT", OWNER, null, "production".getBytes(UTF_8)).status());
+            assertEquals(
+                    201,
+                    client.ask("PUT", OWNER, null, "production".getBytes(UTF_8)).status());
             List<Integer> ports = FreePorts.take(2);
             String bus = ports.get(0).toString();
             String http = ports.get(1).toString();
@@ -68,9 +70,14 @@ final class StagingCopyTest {
                 awaitReply("http://127.0.0.1:" + http + OWNER, "staging");
                 for (int id : List.of(2, 3)) {
                     awaitReply(production.uri(id, "/metrics").toString(), "peer_cell_id=\"" + stagingId);
-                    assertTrue(production.log(id).contains("replica 1, at the address 127.0.0.1:" + bus), production.log(id));
+                    assertTrue(
+                            production.log(id).contains("replica 1, at the address 127.0.0.1:" + bus),
+                            production.log(id));
                 }
-                assertEquals(200, client.ask("PUT", OWNER, null, "still production".getBytes(UTF_8)).status());
+                assertEquals(
+                        200,
+                        client.ask("PUT", OWNER, null, "still production".getBytes(UTF_8))
+                                .status());
                 for (int id : CellProcesses.ALL) {
                     awaitReply(production.uri(id, OWNER + "?consistency=stale").toString(), "still production");
                     assertEquals(productionId, StoredCellId.read(production.data(id)));
@@ -90,8 +97,12 @@ final class StagingCopyTest {
 
     private RunningProgram shell(String commands) throws IOException {
         String server = Programs.java(Main.class).stream().collect(Collectors.joining("' '", "'", "'"));
-        Path script = Files.writeString(directory.resolve("recipe"), commands.replace("java -jar lockservice-server/target/lockservice-server.jar", server));
-        return new RunningProgram(new ProcessBuilder("sh", "-e", script.toString()).directory(directory.toFile()).redirectErrorStream(true));
+        Path script = Files.writeString(
+                directory.resolve("recipe"),
+                commands.replace("java -jar lockservice-server/target/lockservice-server.jar", server));
+        return new RunningProgram(new ProcessBuilder("sh", "-e", script.toString())
+                .directory(directory.toFile())
+                .redirectErrorStream(true));
     }
 
     private static void awaitReply(String url, String text) throws Exception {
@@ -102,6 +113,8 @@ final class StagingCopyTest {
     }
 
     private static String curl(String... arguments) throws Exception {
-        return Programs.run(Stream.concat(Stream.of("curl", "-sf"), Stream.of(arguments)).toList()).output();
+        return Programs.run(Stream.concat(Stream.of("curl", "-sf"), Stream.of(arguments))
+                        .toList())
+                .output();
     }
 }

@@ -215,7 +215,8 @@ final class UpgradeTest {
         restartOneByOne(workload);
         assertEverythingIsThere();
         awaitLevel(Version.CURRENT);
-        String cellId = cell.awaitCell(now -> now.path("id").isTextual()).get("id").asText();
+        String cellId =
+                cell.awaitCell(now -> now.path("id").isTextual()).get("id").asText();
         writeSetting("before the finish");
         assertEarlierVersion(release, written);
         // This version has its own rules for locks. Version 1 must still be able to read them.
