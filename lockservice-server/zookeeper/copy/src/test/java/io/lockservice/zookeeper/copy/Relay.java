@@ -21,6 +21,8 @@ final class Relay implements AutoCloseable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
+    private volatile boolean hidesCounts;
+
     private interface Task {
         void run() throws Exception;
     }
@@ -49,7 +51,12 @@ final class Relay implements AutoCloseable {
         });
     }
 
-    private static void pass(Socket client, Socket upstream, Hook hook) throws Exception {
+    /** Lets a cell seem to lack {@link Address#COUNTS}, so that the copy raises counts one by one. */
+    void hideCounts() {
+        hidesCounts = true;
+    }
+
+    private void pass(Socket client, Socket upstream, Hook hook) throws Exception {
         DataInputStream in = new DataInputStream(client.getInputStream());
         boolean goesOn = true;
         for (boolean isHandshake = true; goesOn; isHandshake = false) {
@@ -64,6 +71,10 @@ final class Relay implements AutoCloseable {
                     || hook.before(
                             ByteBuffer.wrap(frame).getInt(Integer.BYTES),
                             new String(frame, StandardCharsets.ISO_8859_1));
+            int counts = hidesCounts ? new String(frame, StandardCharsets.ISO_8859_1).indexOf(Address.COUNTS) : -1;
+            if (counts >= 0) {
+                frame[counts + Address.COUNTS.length() - 1]++;
+            }
             upstream.getOutputStream()
                     .write(ByteBuffer.allocate(Integer.BYTES + frame.length)
                             .putInt(frame.length)
