@@ -62,7 +62,7 @@
     <!-- Further options for the JVMs of the tests. The build names no collector, because Java refuses to start if the user names another. -->
     <tests.options/>
     <!-- The user's shell may be set up for a real cell. The tests must not see its address or credentials. -->
-    <tests.hidden.variables>LOCKSERVICE_CELL,LOCKSERVICE_URLS,LOCKSERVICE_AUTHORITY,LOCKSERVICE_CERTIFICATE,LOCKSERVICE_KEY,LOCKSERVICE_BEARER_TOKEN,LOCKSERVICE_BEARER_TOKEN_FILE</tests.hidden.variables>
+    <tests.hidden.variables>LOCKSERVICE_CELL,LOCKSERVICE_CELL_ID,LOCKSERVICE_URLS,LOCKSERVICE_AUTHORITY,LOCKSERVICE_CERTIFICATE,LOCKSERVICE_KEY,LOCKSERVICE_BEARER_TOKEN,LOCKSERVICE_BEARER_TOKEN_FILE</tests.hidden.variables>
     <!-- A fixed time makes two builds of one commit give the same jars. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <!-- Maven Central demands these facts, and config/packages/release sets them. The defaults are in a domain that cannot exist. -->

@@ -59,6 +59,7 @@ func (r *Response) JSON(result any) error {
 type cell struct {
 	options   Options
 	transport *http.Transport
+	own       *ownCell
 	// current is the replica that has answered last.
 	current     atomic.Int32
 	wasAccepted atomic.Bool
@@ -66,7 +67,7 @@ type cell struct {
 }
 
 func newCell(options Options) *cell {
-	c := &cell{options: options}
+	c := &cell{options: options, own: newOwnCell(options)}
 	c.lastToken.Store(&options.Token)
 	c.transport = &http.Transport{
 		DialContext: (&net.Dialer{Timeout: longestAttempt}).DialContext,
@@ -175,13 +176,16 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 			c.wasAccepted.Store(true)
 			return response, err
 		}
+		if ctx.Err() == nil {
+			c.own.missed(c.options.Cell[index])
+		}
 		following := (index + 1) % int32(replicas)
 		c.current.CompareAndSwap(index, following)
 		index = following
 		if failures >= replicas {
 			// Credentials that have worked may be renewed in a moment. Others are wrong.
 			isOver = isOver || isRejected && !c.wasAccepted.Load()
-			pause += backoff(failures - replicas)
+			pause += c.own.pause(backoff(failures - replicas))
 		}
 		left := total - since(started)
 		if isOver || left < 50*time.Millisecond || !sleep(ctx, shorter(pause, left/2)) || since(started) >= total {
@@ -228,6 +232,7 @@ func (c *cell) send(
 	}
 	// A replica without a leader must say so before the attempt times out.
 	request.Header.Set("Lockservice-Timeout-Ms", strconv.FormatInt(1+attempt.Abs().Milliseconds()*3/4, 10))
+	c.own.name(request.Header)
 	// The file may be missing or empty while somebody replaces it.
 	if token, err := c.options.token(); err == nil {
 		c.lastToken.Store(&token)
@@ -242,7 +247,7 @@ func (c *cell) send(
 		response.Body, err = io.ReadAll(reply.Body)
 	}
 	if err == nil {
-		return response, true, judge(response)
+		return c.answered(address, response)
 	}
 	if ctx.Err() == nil && isConnected.Load() {
 		// The idle ones are probably as dead, and each would cost an attempt.
@@ -253,6 +258,21 @@ func (c *cell) send(
 		err = fmt.Errorf("no answer within %v", limit.Round(time.Millisecond))
 	}
 	return nil, isConnected.Load(), err
+}
+
+// answered returns the results of send. The answer of another cell is like none.
+func (c *cell) answered(address string, r *Response) (response *Response, wasSent bool, err error) {
+	err = judge(r)
+	refusal, _ := err.(*Error)
+	refusesID := refusal != nil && refusal.Code == "wrong-cell-id"
+	switch {
+	case err != nil && refusal == nil, c.own.accepts(address, r, refusesID):
+		return r, true, err
+	case refusesID:
+		return nil, false, fmt.Errorf("%s (%s)", refusal.Detail, refusal.Code)
+	}
+	// An attempt from before the client knew an id has run there.
+	return nil, true, fmt.Errorf("the other cell %s has answered", r.Header.Get(cellIDHeader))
 }
 
 // judge returns a refusal as an *Error. A proxy may answer by itself, replace the body of an error, or pass on half of

@@ -19,6 +19,8 @@ import (
 type Options struct {
 	// Cell has the addresses of the replicas, such as "https://lock-1:7301".
 	Cell []string
+	// CellID is the id of the only cell to use. The default is the first cell that serves the client.
+	CellID string
 	// Authority is the file with the certificate of the CA that has signed those of the replicas.
 	Authority string
 	// Certificate and Key are the files of this program's own certificate.
@@ -37,6 +39,7 @@ type Options struct {
 
 var (
 	addressForm = regexp.MustCompile(`^(?i:(https?)://)?(\[[0-9a-fA-F:.]+]|[^\s/?#@:;\[\]\\]+)(?::([0-9]{1,5}))?/?$`)
+	cellIDForm  = regexp.MustCompile(`^([0-9a-f]{16})?$`)
 	userInURL   = regexp.MustCompile(`[^/]*@`)
 	tokenForm   = regexp.MustCompile(`^[!-~]+$`)
 )
@@ -61,6 +64,10 @@ func (o *Options) complete() (err error) {
 	}
 	if o.Cell, err = addresses(strings.Split(strings.Join(o.Cell, ","), ",")); err != nil {
 		return err
+	}
+	orDefault(&o.CellID, variable("CELL_ID"))
+	if o.CellID = strings.ToLower(strings.TrimSpace(o.CellID)); !cellIDForm.MatchString(o.CellID) {
+		return fmt.Errorf("%q is not the id of a cell; give the 16 digits that `lockctl status` shows", o.CellID)
 	}
 	orDefault(&o.Authority, variable("AUTHORITY"))
 	if o.Certificate == "" {

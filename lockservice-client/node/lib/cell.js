@@ -4,6 +4,7 @@
 const { randomUUID } = require('node:crypto');
 const { backoffMs, pause, stopwatch } = require('./clock.js');
 const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
+const { OwnCell } = require('./own-cell.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
 /**
@@ -12,6 +13,7 @@ const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require(
  */
 
 const ATTEMPT_MS = 3_000;
+const CELL_ID = 'lockservice-cell-id';
 
 /** The cell remembers an idempotency key for ten minutes. */
 const REPEATABLE_MS = 540_000;
@@ -45,10 +47,12 @@ class Cell {
     #wasAccepted = false;
     #http;
     #agent;
+    #own;
 
     /** @param {import('./settings.js').Settings} settings */
     constructor(settings) {
         this.settings = settings;
+        this.#own = new OwnCell(settings);
         this.#http = settings.isTls ? require('node:https') : require('node:http');
         this.#agent = new this.#http.Agent({ keepAlive: true, maxFreeSockets: 8, timeout: 30_000 });
     }
@@ -85,10 +89,12 @@ class Cell {
                 seen,
                 isBackground,
             );
-            const reply = await sent.then(parsed).catch((cause) => {
-                const why = cause.message || cause.code;
-                last = new Error(`${addresses[index].origin}: ${why}`, { cause });
-            });
+            const reply = await sent
+                .then((raw) => this.#ofOwnCell(addresses[index], parsed(raw), seen))
+                .catch((cause) => {
+                    const why = cause.message || cause.code;
+                    last = new Error(`${addresses[index].origin}: ${why}`, { cause });
+                });
             const code = reply && reply.status >= 400 ? reply.json.code : undefined;
             if (reply && code) last = new LockServiceError(code, reply.json.detail, { problem: reply.json });
             let pauseMs = 0;
@@ -112,13 +118,14 @@ class Cell {
                 return reply;
             }
             if (signal?.aborted) break;
+            this.#own.missed(addresses[index]);
             const following = (index + 1) % addresses.length;
             if (this.#current === index) this.#current = following;
             index = following;
             if (failures >= addresses.length) {
                 // Credentials that have worked may be renewed in a moment. Others are wrong.
                 if (seen.isRejected && !this.#wasAccepted) break;
-                pauseMs = Math.max(pauseMs, backoffMs(failures - addresses.length));
+                pauseMs = Math.max(pauseMs, this.#own.pauseMs(backoffMs(failures - addresses.length)));
             }
             if (once || elapsed() >= totalMs - 50) break;
             await pause(Math.min(pauseMs, (totalMs - elapsed()) / 2), [signal], isBackground);
@@ -128,6 +135,16 @@ class Cell {
             throw new OutcomeUnknownError(headers['idempotency-key'], signal?.aborted ? signal.reason : last);
         signal?.throwIfAborted();
         throw hasCode(last, 'unauthenticated') ? last : unavailable(last);
+    }
+
+    /** The answer of another cell is like none. @param {URL} address @param {Reply} reply @param {{wasSent: boolean}} seen */
+    #ofOwnCell(address, reply, seen) {
+        const named = String(reply.headers[CELL_ID] ?? '');
+        const refusesId = reply.status === 421 && reply.json.code === 'wrong-cell-id';
+        if (this.#own.accepts(address, named, reply.status, refusesId)) return reply;
+        // An attempt from before the client knew an id has run there.
+        seen.wasSent = !refusesId;
+        throw new Error(refusesId ? `${reply.json.detail} (wrong-cell-id)` : `the other cell ${named} has answered`);
     }
 
     /** Bad input must fail here, where no retry hides it. @param {string} path @param {Options} options */
@@ -161,6 +178,7 @@ class Cell {
             const where = { host: address.hostname.replace(/[[\]]/g, ''), port: address.port };
             const request = this.#http.request({ ...where, ...what, ...connection });
             if (token) request.setHeader('authorization', `Bearer ${token}`);
+            if (this.#own.id && !request.hasHeader(CELL_ID)) request.setHeader(CELL_ID, this.#own.id);
             const timer = setTimeout(
                 () => request.destroy(new Error(`no answer within ${Math.round(limitMs)} ms`)),
                 limitMs,

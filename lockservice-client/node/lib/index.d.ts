@@ -5,6 +5,8 @@ import type { IncomingHttpHeaders } from 'node:http';
 export interface ClientOptions {
     /** The addresses of the replicas, such as `https://lock-1:7301`. */
     cell?: string | string[] | undefined;
+    /** The id of the only cell to use. The default is the first cell that serves the client. */
+    cellId?: string | undefined;
     /** The file with the certificate of the CA that has signed those of the replicas. */
     authority?: string | undefined;
     /** The file of this program's own certificate. */

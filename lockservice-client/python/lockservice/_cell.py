@@ -17,6 +17,7 @@ from urllib.parse import quote
 from ._clock import Stopwatch, backoff
 from ._connections import Connections, NotSent
 from ._errors import Error, OutcomeUnknown, SessionExpired, Unavailable, refusal
+from ._own_cell import OwnCell
 from ._settings import Address, Identity
 
 log = logging.getLogger("lockservice")
@@ -52,10 +53,11 @@ def path_of(route: str, name: str) -> str:
 class Cell:
     """The replicas. A request begins at the one that has answered last."""
 
-    def __init__(self, addresses: list[Address], identity: Identity, timeout: float) -> None:
+    def __init__(self, addresses: list[Address], identity: Identity, timeout: float, cell_id: str) -> None:
         self.timeout = timeout
         self._replicas = [Connections(each, identity) for each in addresses]
         self._identity = identity
+        self._own = OwnCell(addresses, cell_id)
         self._current = 0
         self._was_accepted = False
 
@@ -122,6 +124,7 @@ class Cell:
                     self._current, self._was_accepted = index, True
                     raise last
             log.debug("%s %s failed at %s: %s", method, path, replica.address, last)
+            self._own.missed(replica.address)
             failures += 1
             following = (index + 1) % len(self._replicas)
             if self._current == index:
@@ -131,7 +134,7 @@ class Cell:
                 # Credentials that have worked may be renewed in a moment. Others are wrong.
                 if is_rejected and not self._was_accepted:
                     break
-                pause = max(pause, backoff(failures - len(self._replicas)))
+                pause = max(pause, self._own.pause(backoff(failures - len(self._replicas))))
             if once or started.elapsed() >= deadline - 0.05:
                 break
             time.sleep(min(pause, max(0, deadline - started.elapsed()) / 2))
@@ -157,11 +160,18 @@ class Cell:
     ) -> Response:
         # A replica without a leader must say so before the attempt times out.
         headers = {"Lockservice-Timeout-Ms": str(max(1, int(attempt * 750))), **headers}
+        if cell_id := self._own.id:
+            headers.setdefault("Lockservice-Cell-Id", cell_id)
         if token := self._identity.token():
             headers["Authorization"] = f"Bearer {token}"
         response = Response(*replica.exchange(method, path, body, headers, limit))
         if not _is_of_a_replica(response):
             raise OSError(f"status {response.status} came from something else than a replica; check http or https")
+        named = response.headers.get("Lockservice-Cell-Id", "")
+        refuses_id = response.status == 421 and response.json()["code"] == "wrong-cell-id"
+        if not self._own.accepts(replica.address, named, response.status, refuses_id):
+            # An attempt from before the client knew an id has run there.
+            raise NotSent(refusal(response.json())) if refuses_id else OSError(f"the other cell {named} has answered")
         return response
 
     def close(self) -> None:

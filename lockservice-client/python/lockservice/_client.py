@@ -15,7 +15,7 @@ from ._errors import Closed, Error, NotFound
 from ._lock import Lock
 from ._registry import Instance, Registration
 from ._session import Session, Sessions
-from ._settings import FileName, Identity, addresses
+from ._settings import FileName, Identity, addresses, pinned_id
 
 # A watch notices a replica that hangs after this time and one attempt.
 _POLL_SECONDS = 5
@@ -47,13 +47,14 @@ class Client:
 
     The arguments up to `token_file` default to the variables that lockctl reads, such as LOCKSERVICE_CELL. Operators
     see `name` beside a lock. `lease` is how long the cell keeps the locks of a silent program, and `timeout` how long a
-    call tries to reach the cell.
+    call tries to reach the cell. With `cell_id`, the client uses only the cell with that id.
     """
 
     def __init__(
         self,
         cell: str | Sequence[str] | None = None,
         *,
+        cell_id: str | None = None,
         authority: FileName = None,
         certificate: FileName = None,
         key: FileName = None,
@@ -68,7 +69,7 @@ class Client:
         replicas, identity = addresses(cell), Identity(authority, certificate, key, token, token_file)
         if replicas[0].tls:
             identity.tls()
-        self._cell = Cell(replicas, identity, timeout)
+        self._cell = Cell(replicas, identity, timeout, pinned_id(cell_id))
         program = os.path.basename(sys.argv[0]) if sys.argv else ""
         self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease)
 

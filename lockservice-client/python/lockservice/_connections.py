@@ -17,7 +17,7 @@ _IDLE_SECONDS = 30
 
 
 class NotSent(OSError):
-    """There was no connection, so the replica cannot have got the request."""
+    """There was no connection to the own cell, so it cannot have got the request."""
 
 
 class Connections:

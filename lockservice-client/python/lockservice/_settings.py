@@ -51,6 +51,13 @@ def addresses(cell: str | Sequence[str] | None) -> list[Address]:
     return found
 
 
+def pinned_id(cell_id: str | None) -> str:
+    text = (cell_id or _variable("CELL_ID") or "").strip()
+    if not re.fullmatch("([0-9a-fA-F]{16})?", text):
+        raise ValueError(f"'{text}' is not the id of a cell; give the 16 digits that `lockctl status` shows")
+    return text.lower()
+
+
 class Identity:
     """Reads its files again when it needs them, so that a renewed token or certificate needs no restart."""
 

@@ -118,6 +118,7 @@ export function Overview({cell, user}) {
             <${Figure} title="Names" value=${count(cell.nodes)} />
             <${Figure} title="Revision" value=${count(cell.revision)} />
         </dl>
+        ${cell.id && html`<p class="quiet">The id of this cell is <span class="name">${cell.id}</span>.</p>`}
         <${ReplicaCards} cell=${cell} />
         ${history ? html`<${History} history=${history} />` : html`<${Problem} problem=${problem} />`}
         ${metrics && html`<section class="card resources"><h2>Replica ${cell.asked}</h2>

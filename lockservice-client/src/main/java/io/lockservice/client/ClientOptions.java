@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,8 @@ public final class ClientOptions {
     private UnaryOperator<Address> addressTranslator = UnaryOperator.identity();
     private boolean channel = true;
     private @Nullable String host;
+    private String cellId = "";
+    private Consumer<String> cellChanges = warning -> {};
     private Supplier<@Nullable String> traceparent = () -> null;
 
     private ClientOptions(List<Address> addresses) {
@@ -58,6 +61,28 @@ public final class ClientOptions {
     public static ClientOptions of(String... urls) {
         return new ClientOptions(
                 Arrays.stream(urls).map(Address::parse).distinct().toList());
+    }
+
+    /**
+     * Uses only the cell with this id, which {@code lockctl status} shows. A restore makes a new id, and calls then fail with
+     * {@code wrong-cell-id}. By default, and with null or an empty text, the client stays with the first cell that serves it until no
+     * address answers for that cell any more. Replicas before version 9 do not check the id.
+     *
+     * @throws IllegalArgumentException if the id is not 16 hexadecimal digits
+     */
+    public ClientOptions cellId(@Nullable String value) {
+        cellId = Checked.cellId(value);
+        return this;
+    }
+
+    /**
+     * Gets the warning that the client follows another cell, for {@code lockctl}, which has no log.
+     *
+     * @hidden
+     */
+    public ClientOptions cellChangesTo(Consumer<String> value) {
+        cellChanges = value;
+        return this;
     }
 
     /**
@@ -263,7 +288,9 @@ public final class ClientOptions {
                 maxBackoffMs,
                 driftPercent,
                 followLeader,
-                addressTranslator);
+                addressTranslator,
+                cellId,
+                cellChanges);
     }
 
     /** The {@code traceparent} of a call that this thread makes now, or null if it has none or an invalid one. */

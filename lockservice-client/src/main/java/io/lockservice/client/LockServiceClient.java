@@ -250,6 +250,11 @@ public final class LockServiceClient implements AutoCloseable {
         return failover.nextKey();
     }
 
+    /** The id of this client's cell. Without {@link ClientOptions#cellId}, it is empty until a cell with an id has served a call. */
+    public String cellId() {
+        return failover.cellId();
+    }
+
     /** The event loop on which this client works; for recipes. */
     public Loop loop() {
         return loop;

@@ -189,7 +189,12 @@ public enum ProblemCode {
             "The request line is too long",
             "The first line of a request has at most 64 KiB: shorten the URL."),
     HEADERS_TOO_LARGE(
-            431, Decided.BY_REQUEST, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all.");
+            431, Decided.BY_REQUEST, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all."),
+    WRONG_CELL_ID(
+            421,
+            Decided.BEFORE_LOG,
+            "The request is for another cell",
+            "Nothing was done. Check the address. A cell that was restored or created again has a new id.");
 
     /** Where a problem is decided, and so what it says about other attempts of the same call. */
     private enum Decided {

@@ -38,6 +38,7 @@ class ConsoleTest {
         browser.type("Token", "token-of-ada" + Browser.ENTER);
         browser.await("The cell is healthy");
         browser.await("Requests a second");
+        browser.await("The id of this cell is");
         browser.complaints();
     }
 

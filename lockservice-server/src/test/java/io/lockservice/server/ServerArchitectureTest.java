@@ -64,6 +64,7 @@ final class ServerArchitectureTest {
     static final ArchRule HTTP = only(
             "http",
             "server.admission..",
+            "bootstrap..",
             "settings..",
             "share..",
             "api..",

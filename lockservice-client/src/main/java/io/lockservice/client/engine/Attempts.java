@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The attempts of one operation, one after the other, all with the same idempotency key. Confined to the loop.
  *
- * <p>Only an answer from the cell is final, see {@link Verdict}. After any other outcome the operation is retried at another
+ * <p>Only an answer from the cell is final, see {@link Verdict} and {@link OwnCell}. After any other outcome the operation is retried at another
  * replica: at once until every replica was tried, then after growing pauses, until the deadline. Time during which the machine
  * was suspended counts towards the deadline.
  *
@@ -157,7 +157,7 @@ public final class Attempts {
         long pauseMs = Math.max(
                 failover.endpoints().choose(nowNanos, lastFailed).waitMs(),
                 pauses.delayMs(Math.max(0, beyondFirstRound)));
-        pauseMs = Math.max(atLeastMs, pauses.cap(pauseMs));
+        pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauses.cap(pauseMs)));
         boolean isTooLate = atLeastMs > 0 && isDoneOnce() && !mayBeDone && leftMs / 2 < SHORTEST_WRITE_MS;
         if (leftMs <= LAST_MOMENT_MS || operation.timing().once()) {
             giveUp();
@@ -204,7 +204,10 @@ public final class Attempts {
         Address unasked = unasked();
         Address address = unasked != null
                 ? unasked
-                : failover.endpoints().choose(sentNanos, lastFailed).address();
+                : failover.cell()
+                        .choose(failover.endpoints()
+                                .choose(sentNanos, lastFailed)
+                                .address());
         if (refusedIdentity != null) {
             refusedIdentity.asked().add(address);
         }
@@ -245,6 +248,18 @@ public final class Attempts {
                     sentNanos,
                     Verdict.notTheCell(address, response),
                     isLast ? retryAfterMs(response) : 0);
+            return;
+        }
+        LockServiceException otherCell = failover.cell().judge(address, response);
+        if (otherCell != null) {
+            if (attempt == tried && !promise.future().isComplete()) {
+                stopTimer();
+                // An attempt from before the client knew an id has run there.
+                mayBeDone |= !response.refusesCellId();
+                lastFailure = otherCell;
+                blame(address, sentNanos);
+                next(0);
+            }
             return;
         }
         failover.saw(response);

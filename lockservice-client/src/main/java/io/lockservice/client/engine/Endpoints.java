@@ -107,6 +107,10 @@ final class Endpoints {
         return find(address) != null;
     }
 
+    List<Address> all() {
+        return endpoints.stream().map(each -> each.address).toList();
+    }
+
     /** The addresses that were added. Thread-safe. */
     List<Address> added() {
         return endpoints.stream().skip(seeds).map(each -> each.address).toList();

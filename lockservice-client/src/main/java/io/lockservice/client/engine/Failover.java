@@ -17,6 +17,7 @@ import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
+import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -46,6 +47,7 @@ public final class Failover {
     private final String keyPrefix;
     private final Endpoints endpoints;
     private final Members members;
+    private final OwnCell cell;
     private final LongConsumer epochSeen;
     private final Observers observers;
     private final Retries retries;
@@ -72,6 +74,7 @@ public final class Failover {
         this.random = chance.random();
         this.keyPrefix = chance.keyPrefix();
         this.endpoints = new Endpoints(settings.addresses(), settings.maxBackoffMs(), random);
+        this.cell = new OwnCell(loop, settings, endpoints);
         this.members = new Members(this, settings, random);
         this.epochSeen = epochSeen;
         this.observers = observers;
@@ -134,6 +137,11 @@ public final class Failover {
     /** The ids of the data of the cell's present and former members. Any thread. */
     public Set<String> dataOfCell() {
         return members.data();
+    }
+
+    /** The id of the client's cell; empty if it knows none. Any thread. */
+    public String cellId() {
+        return cell.id();
     }
 
     /** The number of operations in progress that may wait at the cell. */
@@ -208,12 +216,18 @@ public final class Failover {
         members.askWhoLeads();
     }
 
-    /** Sends a read to one replica, without retries. The future completes on the loop. */
+    /** Sends a read to one replica, without retries. The future completes on the loop, and fails if another cell answers. */
     Future<Response> sendOnce(Address address, Lane lane, Operation read) {
         long timeoutMs = settings.attemptTimeoutMs() + read.timing().waitMs();
         Future<Response> sent = transport.send(call(address, lane, read, read.headers(), timeoutMs, null));
         return loop.within(timeoutMs, sent)
-                .compose(over -> sent.isComplete() ? sent : Future.failedFuture(new TimeoutException()));
+                .compose(over -> sent.isComplete() ? sent : Future.<Response>failedFuture(new TimeoutException()))
+                .compose(response -> {
+                    LockServiceException otherCell = response.verdict(read.path()) == Verdict.NOT_THE_CELL
+                            ? null
+                            : cell.judge(address, response);
+                    return otherCell == null ? Future.succeededFuture(response) : Future.failedFuture(otherCell);
+                });
     }
 
     /** One attempt of {@code operation}. */
@@ -229,6 +243,10 @@ public final class Failover {
         if (authorization != null) {
             sent.put("Authorization", authorization);
         }
+        String cellId = cell.id();
+        if (!cellId.isEmpty()) {
+            sent.putIfAbsent(Call.CELL_ID, cellId);
+        }
         // A replica without a leader must report that before this attempt times out, or its answer would be lost.
         long serverMs = Math.min(timeoutMs, attemptMs(operation)) * 3 / 4;
         sent.put("Lockservice-Timeout-Ms", Long.toString(Math.max(1, Math.min(MAX_SERVER_WAIT_MS, serverMs))));
@@ -238,6 +256,7 @@ public final class Failover {
     /** The attempt that was sent to {@code address} at {@code sentNanos} has failed. */
     void blame(Address address, long sentNanos) {
         endpoints.failed(address, sentNanos, loop.elapsedNanos());
+        cell.missed(address);
         members.probeAll();
     }
 
@@ -271,6 +290,10 @@ public final class Failover {
 
     Transport transport() {
         return transport;
+    }
+
+    OwnCell cell() {
+        return cell;
     }
 
     Endpoints endpoints() {

@@ -3,6 +3,7 @@ package io.lockservice.client.engine;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.transport.Address;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -11,6 +12,8 @@ import java.util.function.UnaryOperator;
  *
  * @param addresses the configured addresses, at least one
  * @param token for channels, and for calls to {@link #isTrusted trusted} addresses
+ * @param cellId the only cell to use; empty for the first that serves
+ * @param cellChanges gets a warning when the client follows another cell
  */
 public record Settings(
         List<Address> addresses,
@@ -20,7 +23,32 @@ public record Settings(
         long maxBackoffMs,
         int driftPercent,
         boolean followLeader,
-        UnaryOperator<Address> addressTranslator) {
+        UnaryOperator<Address> addressTranslator,
+        String cellId,
+        Consumer<String> cellChanges) {
+    /** Stays because it was released. */
+    public Settings(
+            List<Address> addresses,
+            BearerToken token,
+            long operationTimeoutMs,
+            long attemptTimeoutMs,
+            long maxBackoffMs,
+            int driftPercent,
+            boolean followLeader,
+            UnaryOperator<Address> addressTranslator) {
+        this(
+                addresses,
+                token,
+                operationTimeoutMs,
+                attemptTimeoutMs,
+                maxBackoffMs,
+                driftPercent,
+                followLeader,
+                addressTranslator,
+                "",
+                warning -> {});
+    }
+
     /** Whether the token may be sent to this address. */
     boolean isTrusted(Address address) {
         return address.isTrusted(addresses);

@@ -3,7 +3,9 @@ package io.lockservice.client.protocol;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks arguments as soon as a program passes them. Otherwise the cell would refuse them later, and the error might reach a
@@ -67,5 +69,15 @@ public final class Checked {
 
     private static String shortened(String text) {
         return text.substring(0, text.offsetByCodePoints(0, 40)) + "...";
+    }
+
+    /** The id of a cell in lower case, or an empty text for null and blanks. Throws if {@code text} is something else. */
+    public static String cellId(@Nullable String text) {
+        String id = text == null ? "" : text.strip().toLowerCase(Locale.ROOT);
+        if (!id.matches("([0-9a-f]{16})?")) {
+            throw new IllegalArgumentException("'" + text
+                    + "' is not the id of a cell; give the 16 hexadecimal digits that `lockctl status` shows");
+        }
+        return id;
     }
 }

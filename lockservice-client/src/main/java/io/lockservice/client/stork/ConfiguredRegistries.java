@@ -29,23 +29,25 @@ public final class ConfiguredRegistries {
     private static final String CERTIFICATE = "certificate";
     private static final String KEY = "key";
     private static final String TOKEN_FILE = "bearer-token-file";
+    private static final String CELL_ID = "cell-id";
 
-    /** The parameters that need {@code urls}, and name files. */
-    private static final Set<String> FILES = Set.of(AUTHORITY, CERTIFICATE, KEY, TOKEN_FILE);
+    /** The parameters that need {@code urls}. */
+    private static final Set<String> ACCESS = Set.of(AUTHORITY, CERTIFICATE, KEY, TOKEN_FILE, CELL_ID);
 
     private ConfiguredRegistries() {}
 
-    private record Key(List<String> urls, String client, Map<String, String> files) {
+    private record Key(List<String> urls, String client, Map<String, String> access) {
         LockServiceClient connect() {
-            ClientOptions options = ClientOptions.of(urls.toArray(String[]::new));
-            if (files.containsKey(AUTHORITY)) {
-                options.authority(Path.of(files.get(AUTHORITY)));
+            ClientOptions options =
+                    ClientOptions.of(urls.toArray(String[]::new)).cellId(access.get(CELL_ID));
+            if (access.containsKey(AUTHORITY)) {
+                options.authority(Path.of(access.get(AUTHORITY)));
             }
-            if (files.containsKey(CERTIFICATE)) {
-                options.certificate(Path.of(files.get(CERTIFICATE)), Path.of(files.get(KEY)));
+            if (access.containsKey(CERTIFICATE)) {
+                options.certificate(Path.of(access.get(CERTIFICATE)), Path.of(access.get(KEY)));
             }
-            if (files.containsKey(TOKEN_FILE)) {
-                options.bearerTokenFile(Path.of(files.get(TOKEN_FILE)));
+            if (access.containsKey(TOKEN_FILE)) {
+                options.bearerTokenFile(Path.of(access.get(TOKEN_FILE)));
             }
             return LockServiceClient.connect(options);
         }
@@ -68,14 +70,14 @@ public final class ConfiguredRegistries {
     /** Returns the registry for a service's configuration. */
     static NameRegistry of(ConfigWithType config, String service, StorkInfrastructure infrastructure) {
         String urls = config.parameters().getOrDefault("urls", "");
-        Map<String, String> files = new TreeMap<>(config.parameters());
-        files.keySet().retainAll(FILES);
-        files.values().removeIf(String::isBlank);
-        if (files.containsKey(CERTIFICATE) != files.containsKey(KEY)) {
+        Map<String, String> access = new TreeMap<>(config.parameters());
+        access.keySet().retainAll(ACCESS);
+        access.values().removeIf(String::isBlank);
+        if (access.containsKey(CERTIFICATE) != access.containsKey(KEY)) {
             throw new IllegalArgumentException("service '" + service + "': set both certificate and key, or neither");
         }
-        if (urls.isBlank() && !files.isEmpty()) {
-            throw new IllegalArgumentException("service '" + service + "': " + files.keySet() + " also needs urls");
+        if (urls.isBlank() && !access.isEmpty()) {
+            throw new IllegalArgumentException("service '" + service + "': " + access.keySet() + " also needs urls");
         }
         if (urls.isBlank()) {
             return infrastructure.get(NameRegistry.class, () -> {
@@ -88,7 +90,7 @@ public final class ConfiguredRegistries {
             throw new IllegalArgumentException(
                     "service '" + service + "': client is empty; remove it, or give it a name");
         }
-        Key key = new Key(all, config.parameters().getOrDefault("client", DEFAULT_CLIENT), files);
+        Key key = new Key(all, config.parameters().getOrDefault("client", DEFAULT_CLIENT), access);
         synchronized (OPEN) {
             return OPEN.computeIfAbsent(key, wanted -> NameRegistry.of(wanted.connect(), wanted.client()));
         }
@@ -97,12 +99,12 @@ public final class ConfiguredRegistries {
     /**
      * Rejects unknown parameters, which are most likely misspelt and would otherwise be ignored silently.
      *
-     * @param allowed in addition to the files
+     * @param allowed in addition to {@link #ACCESS}
      */
     static void check(ConfigWithType config, String service, Set<String> allowed) {
         TreeSet<String> unknown = new TreeSet<>(config.parameters().keySet());
         TreeSet<String> known = new TreeSet<>(allowed);
-        known.addAll(FILES);
+        known.addAll(ACCESS);
         unknown.removeAll(known);
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException(

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  *   <li>{@code urls}: the URLs of the cell's replicas, separated by commas. Without them Stork must have been initialized
  *       with a {@link LockServiceInfrastructure}, whose registry is used;
  *   <li>{@code client}: the client name of the registry, if {@code urls} is set;
+ *   <li>{@code cell-id}: the id of the only cell to use. It needs {@code urls}.
  *   <li>{@code authority}, {@code certificate}, {@code key} and {@code bearer-token-file}: files as in
  *       {@link io.lockservice.client.ClientOptions}, if {@code urls} is set.
  * </ul>

@@ -28,6 +28,9 @@ public record Call(
         @Nullable Buffer body,
         long timeoutMs,
         @Nullable Push push) {
+    /** The header that names the cell of a call or a response. */
+    public static final String CELL_ID = "Lockservice-Cell-Id";
+
     /** A call without interim replies. */
     public Call(
             Address address,

@@ -2,6 +2,7 @@ package io.lockservice.client.transport;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.lockservice.api.ProblemCode;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,22 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
     /** A header's value; null if it is missing. */
     public @Nullable String header(String name) {
         return headers.get(name);
+    }
+
+    /** The id of the cell that has answered; empty if the replica knows none, as before version 9. */
+    public String cellId() {
+        String id = headers.get(Call.CELL_ID);
+        return id == null ? "" : id;
+    }
+
+    /**
+     * Whether the replica has refused the call because it names another cell.
+     *
+     * @hidden
+     */
+    public boolean refusesCellId() {
+        return status == ProblemCode.WRONG_CELL_ID.status()
+                && json().path("code").asText().equals(ProblemCode.WRONG_CELL_ID.label());
     }
 
     /** The body as JSON; a missing node, which has no fields, if the body is empty or not JSON. */

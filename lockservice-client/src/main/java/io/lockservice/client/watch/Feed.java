@@ -8,6 +8,7 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.calls.EventApi;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.internal.log.PlainLog;
@@ -59,6 +60,13 @@ final class Feed {
 
     private Promise<Void> ready = Promise.promise();
     private long position;
+
+    /** The cell that the position belongs to; empty if that is not known. */
+    private String cellId;
+
+    /** The position is the program's, and the cell is not known to have reached it. */
+    private boolean isUnchecked;
+
     private @Nullable Poll poll;
     private Loop.@Nullable Timer pause;
     private int failures;
@@ -103,6 +111,8 @@ final class Feed {
         this.listeners = listeners;
         this.sink = sink;
         this.position = options.since == null ? NOWHERE : options.since;
+        this.cellId = options.cellId;
+        this.isUnchecked = options.since != null;
     }
 
     // Start and end, from any thread
@@ -285,14 +295,38 @@ final class Feed {
             throw new NoLeaderException(ProblemCode.NO_LEADER.label(), "the replica does not know its cell yet", null);
         }
         isCellNamed = isNamed;
-        if (!cell.isStill(reply.response(), client.dataOfCell())) {
-            position = NOWHERE;
-            return lose(true, gap == null ? null : gap.refusal());
+        if (!isSameCell(reply.response())) {
+            return loseCell();
         }
+        if (isUnchecked && reply.revision() < position) {
+            // This replica may only lag, so the leader decides.
+            return read(CellApi.getCell())
+                    .future()
+                    .compose(now -> now.revision() < position ? loseCell() : takeEvents(reply));
+        }
+        return takeEvents(reply);
+    }
+
+    /** The ids decide if there are any, and else the data of the replicas. */
+    private boolean isSameCell(Response reply) {
+        boolean hasSameData = cell.isStill(reply, client.dataOfCell());
+        String named = reply.cellId();
+        boolean isSame = cellId.isEmpty() || named.isEmpty() ? hasSameData : named.equals(cellId);
+        cellId = isSame && named.isEmpty() ? cellId : named;
+        return isSame;
+    }
+
+    private Future<Void> loseCell() {
+        position = NOWHERE;
+        return lose(true, gap == null ? null : gap.refusal());
+    }
+
+    private Future<Void> takeEvents(Raw<EventApi.Events> reply) {
+        isUnchecked = false;
         List<WatchEvent> events = new ArrayList<>();
         for (EventApi.Event sent : reply.value().events()) {
             // After a gap, a replica that lags may begin before the position.
-            WatchEvent event = sent.revision() > position ? WatchEvent.of(sent, options) : null;
+            WatchEvent event = sent.revision() > position ? WatchEvent.of(sent, cellId, options) : null;
             if (event != null) {
                 events.add(event);
             }
@@ -306,7 +340,11 @@ final class Feed {
         position = Math.max(position, reply.value().revision());
         Gap ended = gap == null
                 ? null
-                : new Gap(events.isEmpty() ? position : events.get(0).revision() - 1, gap.isOtherCell(), gap.refusal());
+                : new Gap(
+                        events.isEmpty() ? position : events.get(0).revision() - 1,
+                        gap.isOtherCell(),
+                        gap.refusal(),
+                        cellId);
         gap = null;
         return sink.apply(new Batch(events, Math.max(position, EventApi.through(reply)), ended));
     }

@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
  * @param revision the watch continues after this revision
  * @param isOtherCell whether the cell was created again or restored from a backup. Then earlier revisions mean nothing in it
  * @param refusal the cell's {@code compacted}, if it has dropped the events
+ * @param cellId the id of the cell in which the watch continues; empty if it has none
  */
 public record Gap(
-        long revision, boolean isOtherCell, @Nullable LockServiceException refusal) {}
+        long revision, boolean isOtherCell, @Nullable LockServiceException refusal, String cellId) {
+    /** A gap in a cell without an id. */
+    public Gap(long revision, boolean isOtherCell, @Nullable LockServiceException refusal) {
+        this(revision, isOtherCell, refusal, "");
+    }
+}

@@ -11,32 +11,39 @@ import org.jspecify.annotations.Nullable;
 /** One event of the cell. Immutable. */
 public final class WatchEvent {
     private final EventApi.Event sent;
+    private final String cellId;
     private final Event.@Nullable Type type;
     private final @Nullable Content content;
 
-    private WatchEvent(EventApi.Event sent, Event.@Nullable Type type, @Nullable Content content) {
+    private WatchEvent(EventApi.Event sent, String cellId, Event.@Nullable Type type, @Nullable Content content) {
         this.sent = sent;
+        this.cellId = cellId;
         this.type = type;
         this.content = content;
     }
 
     /** Null if only a newer cell has this type, unless the options ask for such events. */
-    static @Nullable WatchEvent of(EventApi.Event sent, WatchOptions options) {
+    static @Nullable WatchEvent of(EventApi.Event sent, String cellId, WatchOptions options) {
         for (Event.Type type : Event.Type.values()) {
             if (type.label().equals(sent.type())) {
-                return new WatchEvent(sent, type, sent.content());
+                return new WatchEvent(sent, cellId, type, sent.content());
             }
         }
-        return options.hasUnknownTypes ? new WatchEvent(sent, null, null) : null;
+        return options.hasUnknownTypes ? new WatchEvent(sent, cellId, null, null) : null;
     }
 
     WatchEvent with(@Nullable Content read) {
-        return new WatchEvent(sent, type, read);
+        return new WatchEvent(sent, cellId, type, read);
     }
 
     /** The revision of the change. */
     public long revision() {
         return sent.revision();
+    }
+
+    /** The id of the cell; empty if it has none. Store it with the revision, for {@link WatchOptions#since(long, String)}. */
+    public String cellId() {
+        return cellId;
     }
 
     /** What has happened. */

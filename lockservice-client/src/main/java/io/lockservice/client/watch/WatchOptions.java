@@ -1,5 +1,6 @@
 package io.lockservice.client.watch;
 
+import io.lockservice.client.protocol.Checked;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ public final class WatchOptions {
     final boolean hasContent;
     final boolean hasUnknownTypes;
     final @Nullable Long since;
+    final String cellId;
     final @Nullable Executor executor;
 
     private WatchOptions(
@@ -17,40 +19,53 @@ public final class WatchOptions {
             boolean hasContent,
             boolean hasUnknownTypes,
             @Nullable Long since,
+            String cellId,
             @Nullable Executor executor) {
         this.isRecursive = isRecursive;
         this.hasContent = hasContent;
         this.hasUnknownTypes = hasUnknownTypes;
         this.since = since;
+        this.cellId = cellId;
         this.executor = executor;
     }
 
     /** The events of a file, or of a directory and its direct children. */
     public static WatchOptions node() {
-        return new WatchOptions(false, true, false, null, null);
+        return new WatchOptions(false, true, false, null, "", null);
     }
 
     /** The events of a node and of everything below it. */
     public static WatchOptions tree() {
-        return new WatchOptions(true, true, false, null, null);
+        return new WatchOptions(true, true, false, null, "", null);
     }
 
-    /** Begins after this revision, and not at the start of the watch. */
+    /**
+     * Begins after this revision, and not at the start of the watch. A revision that the cell has not reached is reported as a {@link Gap}.
+     * For a stored position, use {@link #since(long, String)}.
+     */
     public WatchOptions since(long revision) {
+        return since(revision, "");
+    }
+
+    /**
+     * Begins after this revision of the cell with this id, as a {@link WatchEvent} or a {@link Gap} tells them. In another cell the watch
+     * reports a gap, also if that cell has passed the revision. An empty id fits every cell.
+     */
+    public WatchOptions since(long revision, String cellId) {
         if (revision < 0) {
             throw new IllegalArgumentException("a revision is 0 or more, but this is " + revision);
         }
-        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, revision, executor);
+        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, revision, Checked.cellId(cellId), executor);
     }
 
     /** Events come without the contents of files. */
     public WatchOptions withoutContent() {
-        return new WatchOptions(isRecursive, false, hasUnknownTypes, since, executor);
+        return new WatchOptions(isRecursive, false, hasUnknownTypes, since, cellId, executor);
     }
 
     /** The listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not. */
     public WatchOptions withExecutor(Executor value) {
-        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, since, Objects.requireNonNull(value));
+        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, since, cellId, Objects.requireNonNull(value));
     }
 
     /**
@@ -59,6 +74,6 @@ public final class WatchOptions {
      * @hidden
      */
     public WatchOptions withUnknownTypes() {
-        return new WatchOptions(isRecursive, hasContent, true, since, executor);
+        return new WatchOptions(isRecursive, hasContent, true, since, cellId, executor);
     }
 }

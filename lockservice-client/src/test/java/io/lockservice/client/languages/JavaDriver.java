@@ -62,6 +62,7 @@ final class JavaDriver {
         ClientOptions options = ClientOptions.of(
                         System.getenv("LOCKSERVICE_CELL").split(","))
                 .operationTimeoutMs(timeoutMs)
+                .cellId(System.getenv("LOCKSERVICE_CELL_ID"))
                 .followLeader(false);
         if (System.getenv("LOCKSERVICE_AUTHORITY") != null) {
             options.authority(file("AUTHORITY"));

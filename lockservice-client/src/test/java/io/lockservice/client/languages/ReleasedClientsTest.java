@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.Operation;
 import io.lockservice.client.released.ReleasedSources;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Programs for a released Python, Go or Node client work with the current client, and a released client works with the current cell.
+ * The current clients also work with the cell of the last release.
  *
  * <p>A program in each language prints a client's API. A line {@code NAME requires SOMETHING} is a demand on callers, and a released name
  * must get no new demand. Any other line is a name or a promise about it, and must stay.
@@ -78,7 +82,7 @@ class ReleasedClientsTest {
         release.unpack("lockservice-client/" + language, sources);
         try (LockServiceCell cell = LockServiceCell.builder().replicas(1).start();
                 Driver driver = new Driver(language, sources, settings(cell))) {
-            useFiles(driver);
+            useFiles(driver, "/ls/local/app/file");
             useLocks(driver, cell);
 
             driver.send("elect", "/ls/local/election");
@@ -91,6 +95,30 @@ class ReleasedClientsTest {
         }
     }
 
+    /** A pin does no harm in a cell that has gone back to a version without ids. */
+    @Test
+    void theCurrentClientsWorkWithTheReleasedCell(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC")) {
+            cell.members(1);
+            cell.useRelease(Release.newest());
+            cell.start(1);
+            String id = cell.awaitCell(any -> true).path("id").asText("0123456789abcdef");
+            for (String pin : List.of("", id)) {
+                Map<String, String> variables = Map.of("LOCKSERVICE_CELL", cell.urls()[0], "LOCKSERVICE_CELL_ID", pin);
+                try (Drivers drivers =
+                        new Drivers(new Driver.Settings(Duration.ofMinutes(10), Duration.ofMinutes(1), variables))) {
+                    drivers.each(driver -> {
+                        String top = "/ls/local/" + driver.language + pin;
+                        useFiles(driver, top + "/file");
+                        String token = driver.ask("lock", top + "/lock");
+                        assertTrue(driver.ask("fenced", top + "/fenced").startsWith(token + " "));
+                        assertEquals("ok", driver.ask("release"));
+                    });
+                }
+            }
+        }
+    }
+
     private static Driver.Settings settings(LockServiceCell cell) {
         return new Driver.Settings(
                 Duration.ofMinutes(10),
@@ -98,8 +126,7 @@ class ReleasedClientsTest {
                 Map.of("LOCKSERVICE_CELL", String.join(",", cell.urls())));
     }
 
-    private static void useFiles(Driver driver) throws Exception {
-        String file = "/ls/local/app/file";
+    private static void useFiles(Driver driver, String file) throws Exception {
         assertEquals("error no-such-node", driver.ask("read", file));
         driver.send("watch", file);
         driver.awaitLine("seen -");

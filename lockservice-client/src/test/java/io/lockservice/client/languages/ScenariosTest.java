@@ -12,6 +12,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.testkit.CellWithoutVolume;
 import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
@@ -423,6 +424,55 @@ class ScenariosTest {
         }
     }
 
+    @Test
+    void aClientStaysInItsCellBesideAnotherOne() throws Exception {
+        String own = cell.urls()[0];
+        try (CellWithoutVolume other = new CellWithoutVolume();
+                Balancer first = new Balancer(own);
+                Balancer second = new Balancer();
+                Drivers drivers = drivers(first.url() + "," + second.url(), LONG, Duration.ofSeconds(4))) {
+            drivers.each(driver -> driver.askUntil(token -> !token.startsWith("error"), "lock", name(driver, "lock")));
+
+            // The whole own cell is away. The other one has a free lock of that name, and none of the sessions.
+            first.leadTo();
+            second.leadTo(other.url());
+            drivers.each(driver -> assertEquals("error unavailable", driver.ask("read", name(driver, "lock"))));
+
+            // One address has both cells behind it, and the next connections go to the wrong one.
+            second.leadTo(other.url(), other.url(), own);
+            drivers.each(driver -> {
+                String result = driver.askUntil(
+                        each -> !each.matches("error (unavailable|outcome-unknown)"),
+                        "lock",
+                        name(driver, "lock"),
+                        "0");
+                assertEquals("error lock-held", result);
+                assertEquals(List.of(), driver.program.all("(^lost|this client follows)"));
+            });
+        }
+    }
+
+    @Test
+    @Tag("clients")
+    void aPinnedClientUsesOnlyItsCell() throws Exception {
+        String id = get("/v1/cell").get("id").asText();
+        try (CellWithoutVolume other = new CellWithoutVolume();
+                Balancer only = new Balancer(other.url());
+                Drivers drivers = new Drivers(new Driver.Settings(
+                        LONG,
+                        Duration.ofSeconds(4),
+                        Map.of("LOCKSERVICE_CELL", only.url(), "LOCKSERVICE_CELL_ID", id)))) {
+            drivers.each(driver -> {
+                put(driver, "own");
+                while (driver.program.all("(wrong-cell-id)").isEmpty()) {
+                    assertEquals("error unavailable", driver.ask("read", name(driver, "file")));
+                }
+            });
+            only.leadTo(other.url(), cell.urls()[0]);
+            drivers.each(driver -> driver.askUntil(result -> result.startsWith("own "), "read", name(driver, "file")));
+        }
+    }
+
     private static void loseAllData(Path directory) throws Exception {
         cell.kill(CellProcesses.ALL);
         for (int id : CellProcesses.ALL) {
@@ -455,6 +505,7 @@ class ScenariosTest {
             drivers.each(driver -> {
                 driver.awaitLine("lost");
                 driver.awaitLine("seen saved");
+                driver.await(".*(this client follows the cell)", 0);
                 awaitLeadingAfter(driver, token(driver));
                 until("it is registered again", () -> isRegistered(driver));
                 assertTrue(driver.ask("fenced", name(driver, "fenced")).startsWith(newestToken(driver) + " "));

@@ -21,6 +21,7 @@ final class Refusals {
             ProblemCode.REPLICA_TOO_OLD,
             ProblemCode.QUORUM_AT_RISK,
             ProblemCode.NOT_FOUND,
+            ProblemCode.WRONG_CELL_ID,
             ProblemCode.TOO_STALE);
 
     static final List<ProblemCode> CODES = Arrays.stream(ProblemCode.values())

@@ -184,6 +184,7 @@ class StorkTest {
         assertRefused(Map.of("urls", "https://a:1", "authority", "none.pem"), "cannot read none.pem");
         assertRefused(Map.of("urls", "https://a:1", "certificate", "none.pem"), "set both certificate and key");
         assertRefused(Map.of("urls", "https://a:1", "bearer-token-file", "none"), "cannot read none");
+        assertRefused(Map.of("urls", "http://a:1", "cell-id", "prod"), "is not the id of a cell");
     }
 
     private static void assertRefused(Map<String, String> parameters, String why) {

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On virtual time. {@code MomentsTest} has the faults of the network. */
@@ -217,14 +218,49 @@ class WatchTest {
     }
 
     @Test
-    void itTellsOfAnotherCellAtOnceAndFollowsIt() {
+    void itTellsOfAnotherCellSoonAndFollowsIt() {
         List.of("1", "2", "3").forEach(this::write);
         start(WatchOptions.node());
         cell.rebuild(Version.CURRENT);
-        world.time.advanceMs(1_000);
+        // The client first looks for its own cell for a second.
+        world.time.advanceMs(2_000);
         write("new");
 
         assertThat(told).containsSubsequence("interrupted", "other cell", "app=null file=new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "0, true", "20, true"})
+    void aStoredPositionOfAnotherCellIsAGap(int writesInNewCell, boolean hasId) {
+        List<WatchEvent> seen = new ArrayList<>();
+        Watch earlier = Watch.of(world.client(), APP, WatchOptions.node(), seen::addAll);
+        world.now(earlier.start());
+        List.of("1", "2", "3").forEach(this::write);
+        world.now(earlier.shutdown());
+        WatchEvent last = seen.get(2);
+        cell.rebuild(Version.CURRENT);
+        IntStream.rangeClosed(0, writesInNewCell).forEach(i -> write("before"));
+
+        start(WatchOptions.node().since(last.revision(), hasId ? last.cellId() : ""));
+        write("new");
+
+        assertThat(told).containsExactly("other cell", "file=new");
+    }
+
+    @Test
+    void aStoredPositionIsNoGapAtAReplicaThatLags() {
+        long since = cell.revision();
+        world.session(client);
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap()
+                .set("Lockservice-Replica", "1")
+                .set("Lockservice-Revision", "0");
+        Response behind = new Response(200, headers, Buffer.buffer("{\"events\":[],\"revision\":0}"));
+        world.network.proxy(call -> call.path().startsWith("/v1/events") && polls() == 0 ? behind : null);
+        write("1");
+
+        start(WatchOptions.node().since(since, client.cellId()));
+
+        assertThat(told).containsExactly("file=1");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.lockservice.server.http.connection.Connections;
 import io.lockservice.server.http.connection.HttpRequestTransport;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.InFlightRequests;
+import io.lockservice.server.http.exchange.OwnCellId;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.Route.Trait;
 import io.lockservice.server.http.exchange.ServerContext;
@@ -121,6 +122,7 @@ public final class HttpApi {
                 System::nanoTime);
         this.shared = new ServerContext(
                 settings.cell(),
+                new OwnCellId(admission.replica()),
                 settings.replica(),
                 admission.replica(),
                 values.getInt(HTTP_MAX_BODY_BYTES),
@@ -259,6 +261,8 @@ public final class HttpApi {
         Exchange exchange = new Exchange(transport, shared, route);
         exchange.guard(() -> {
             transport.checkHeaders();
+            // This comes first, because another cell would call valid credentials wrong.
+            shared.cellId().check(transport);
             if (route.is(Trait.PUBLIC)) {
                 takeHead(request, transport, exchange);
                 if (route.is(Trait.PROBE)
@@ -349,7 +353,10 @@ public final class HttpApi {
     void answer(RequestTransport transport) {
         Exchange exchange = new Exchange(transport, shared, routes.find(transport.method(), transport.target()));
 
-        exchange.guard(() -> exchange.route().handle(exchange));
+        exchange.guard(() -> {
+            shared.cellId().check(transport);
+            exchange.route().handle(exchange);
+        });
     }
 
     private void begin(HttpServerRequest request) {

@@ -69,7 +69,7 @@ final class ChannelContractTest extends ContractTest {
         assertEquals(200, granted.status(), granted.text());
         assertEquals(printed(lock), granted.json().getString("name"));
         assertEquals(
-                List.of("Lockservice-Revision", "Lockservice-Epoch", "Lockservice-Replica"),
+                List.of("Lockservice-Revision", "Lockservice-Epoch", "Lockservice-Replica", "Lockservice-Cell-Id"),
                 List.copyOf(granted.headers().fieldNames()));
         Answer seen = get(lock(lock));
         assertEquals(
@@ -363,5 +363,19 @@ final class ChannelContractTest extends ContractTest {
         moveLeader();
         assertEquals(200, channel.send("PUT", lock(lock), null, as(session)).status());
         channel.keepAlive(session);
+    }
+
+    @Test
+    void aRequestForAnotherCellIsRefusedAndTheChannelStaysOpen() {
+        String file = "/v1/files/ls/local/" + unique("of-a-cell");
+        String own = get("/v1/cell").json().getString("id");
+
+        Reply refused = channel.send("PUT", file, "1", "Lockservice-Cell-Id: 0123456789abcdef");
+
+        assertEquals("wrong-cell-id", refused.json().getString("code"));
+        assertEquals(own, refused.headers().getString("Lockservice-Cell-Id"));
+        assertEquals(
+                404,
+                channel.send("GET", file, null, "Lockservice-Cell-Id: " + own).status());
     }
 }

@@ -102,6 +102,15 @@ final class AuthenticationTest {
     }
 
     @Test
+    void aRequestForAnotherCellIsNotToldThatItsTokenIsWrong() {
+        try (HttpApiFixture server = new HttpApiFixture(callers(false))) {
+            Wire.Response response =
+                    server.get("/v1/whoami", "Authorization: Bearer other", "Lockservice-Cell-Id: 0123456789abcdef");
+            assertEquals("wrong-cell-id", response.json().getString("code"));
+        }
+    }
+
+    @Test
     void eachRequestOnAChannelCountsForAnAnonymousCaller() {
         try (HttpApiFixture server = new HttpApiFixture(callers(true));
                 ChannelClient channel = new ChannelClient(server.url())) {

@@ -13,6 +13,7 @@ final class ClientOptionsMapper {
     /** Where the cell is, and who the client is. */
     static ClientOptions access(LockServiceProperties properties) {
         ClientOptions options = urls(properties);
+        set("cell-id", properties.cellId(), options::cellId);
         set("authority", properties.authority(), options::authority);
         certificate(options, properties);
         options.verifyHostName(properties.verifyHostName());

@@ -19,6 +19,7 @@ import org.springframework.core.env.Environment;
  *
  * @param enabled whether there is a client, and everything that needs one
  * @param urls addresses of the cell's replicas, such as http://host:7301. Some of them are enough
+ * @param cellId id of the only cell to use, in quotes in YAML. Default: the first cell that serves the client
  * @param failFast whether the application fails to start if the cell does not answer
  * @param instanceId name of this instance of the application, which others do not have and which stays the same after a
  *     restart. Default: the host's name, with the port if server.port is set
@@ -46,6 +47,7 @@ record LockServiceProperties(
         @DefaultValue({"http://127.0.0.1:7301", "http://127.0.0.1:7302", "http://127.0.0.1:7303"})
         List<String> urls,
 
+        @Nullable String cellId,
         @DefaultValue("false") boolean failFast,
         @Nullable String instanceId,
         @Nullable Path authority,

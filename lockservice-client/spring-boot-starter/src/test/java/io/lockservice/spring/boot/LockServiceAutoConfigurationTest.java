@@ -111,6 +111,7 @@ class LockServiceAutoConfigurationTest {
     void anUnusableValueIsReportedWithItsProperty() {
         for (String wrong : new String[] {
             "lockservice.urls=ftp://a",
+            "lockservice.cell-id=production",
             "lockservice.authority=missing.pem",
             "lockservice.certificate=alone.pem",
             "lockservice.key=alone.key",

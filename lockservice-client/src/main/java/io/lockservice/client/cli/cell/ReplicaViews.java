@@ -33,6 +33,9 @@ final class ReplicaViews {
 
     private final Map<Address, String> failures = new LinkedHashMap<>();
 
+    /** The first id that a replica has named. */
+    private String cellId = "";
+
     private ReplicaViews(Shell shell) {
         this.shell = shell;
     }
@@ -61,6 +64,12 @@ final class ReplicaViews {
     private void take(Address asked, Future<Raw<CellApi.Cell>> answer) throws InterruptedException {
         try {
             Raw<CellApi.Cell> view = shell.await(answer);
+            String named = view.response().cellId();
+            cellId = cellId.isEmpty() ? named : cellId;
+            if (!named.isEmpty() && !named.equals(cellId)) {
+                failures.put(asked, "belongs to the cell " + named);
+                return;
+            }
             views.put(view.value().replica(), view);
             for (CellApi.Replica each : view.value().replicas()) {
                 members.putIfAbsent(each.id(), new Address(each.host(), each.http(), asked.tls()));

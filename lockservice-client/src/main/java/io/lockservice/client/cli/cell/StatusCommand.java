@@ -12,7 +12,13 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.transport.Address;
+import io.vertx.core.Future;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 
 /** {@code lockctl status}: shows the leader, the replicas and how many more of them may fail. */
@@ -28,6 +34,34 @@ public final class StatusCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
+        List<Address> addresses = shell().addresses();
+        List<Future<String>> ids = addresses.size() == 1
+                ? List.of()
+                : addresses.stream().map(shell()::cellIdAt).toList();
+        try {
+            show(client);
+        } finally {
+            warnOfSeveralCells(addresses, ids);
+        }
+        return ExitStatus.DONE;
+    }
+
+    private void warnOfSeveralCells(List<Address> addresses, List<Future<String>> ids) throws InterruptedException {
+        // An address that hangs must not hold back the status.
+        console().out().flush();
+        Map<String, String> byId = new LinkedHashMap<>();
+        for (int i = 0; i < ids.size(); i++) {
+            byId.merge(shell().await(ids.get(i)), addresses.get(i).toString(), (some, more) -> some + ", " + more);
+        }
+        byId.remove("");
+        if (byId.size() > 1) {
+            StringJoiner cells = new StringJoiner("; ");
+            byId.forEach((id, where) -> cells.add(id + " at " + where));
+            console().note("the addresses belong to different cells: " + cells + ". Keep only those of one cell");
+        }
+    }
+
+    private void show(LockServiceClient client) throws InterruptedException {
         Raw<CellApi.Cell> reply;
         try {
             reply = shell().call(client, CellApi.getCell().raw());
@@ -41,13 +75,17 @@ public final class StatusCommand extends CellCommand {
             views.print();
             throw CommandFailure.noLeader(views.advice());
         }
-        shell().print(reply.json(), () -> print(reply.value(), new CellGuards(reply.json())));
-        return ExitStatus.DONE;
+        shell().print(
+                        reply.json(),
+                        () -> print(reply.value(), reply.response().cellId(), new CellGuards(reply.json())));
     }
 
-    private void print(CellApi.Cell cell, CellGuards guards) {
+    private void print(CellApi.Cell cell, String id, CellGuards guards) {
         String tolerance = Objects.toString(cell.faultTolerance(), "unknown; only the leader knows");
         line("cell", cell.cell() + ", version " + cell.version());
+        if (!id.isEmpty()) {
+            line("id", id);
+        }
         line("leader", cell.leader() == null ? "none" : "replica " + cell.leader());
         line("may fail", tolerance.equals("0") ? console().warning("no more") : tolerance + " more");
         line(

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.node;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
@@ -40,7 +41,8 @@ import picocli.CommandLine.Parameters;
             "Prints the changes of a node and its direct children until it is stopped.",
             "If its replica fails, it continues at another one, with no event missing or repeated. It ends"
                     + " after a restore, or if its next events are dropped or too large. If the cell was recreated,"
-                    + " it says so and continues with the new cell's first event. It also does that if all replicas"
+                    + " it says so and continues with the new cell's first event. It does the same if --since is from"
+                    + " another cell. In a cell without an id, it also does that if all replicas"
                     + " were replaced while it could not reach them, and may then repeat events."
         })
 public final class WatchCommand extends CellCommand {
@@ -58,6 +60,12 @@ public final class WatchCommand extends CellCommand {
             paramLabel = "REVISION",
             description = "starts after this revision of the cell; default: only new changes")
     private @Nullable Long since;
+
+    @Option(
+            names = "--since-cell-id",
+            paramLabel = "ID",
+            description = "the cell that --since is from, which --json prints as cellId")
+    private String sinceCellId = "";
 
     @Option(names = "--count", paramLabel = "EVENTS", description = "stops after this number of events")
     private long count = Long.MAX_VALUE;
@@ -77,11 +85,15 @@ public final class WatchCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
+        if (since == null && !sinceCellId.isEmpty()) {
+            throw CommandFailure.usage("--since-cell-id says which cell a revision is from; give --since too");
+        }
         // Standard output may be a full pipe, which must not block the client's loop.
         ExecutorService printing = Executors.newSingleThreadExecutor();
         try {
             for (Long after = since; !isDone(); after = 0L) {
                 follow(client, after, printing);
+                sinceCellId = "";
             }
         } finally {
             printing.shutdownNow();
@@ -102,7 +114,7 @@ public final class WatchCommand extends CellCommand {
                     .withoutContent()
                     .withUnknownTypes()
                     .withExecutor(printing);
-            watch = Watch.of(client, named(name), after == null ? options : options.since(after), printer);
+            watch = Watch.of(client, named(name), after == null ? options : options.since(after, sinceCellId), printer);
         } catch (IllegalArgumentException wrong) {
             throw CommandFailure.of(wrong);
         }
@@ -116,7 +128,10 @@ public final class WatchCommand extends CellCommand {
         }
     }
 
-    private void print(EventApi.Event event) {
+    private void print(EventApi.Event event, String cellId) {
+        if (!cellId.isEmpty() && event.json() instanceof ObjectNode fields) {
+            fields.put("cellId", cellId);
+        }
         position = event.revision() + "-" + event.index();
         shell().print(event.json(), () -> {
             Stat stat = event.stat();
@@ -151,7 +166,7 @@ public final class WatchCommand extends CellCommand {
         public void changed(List<WatchEvent> events) {
             for (WatchEvent event : events) {
                 if (!end.future().isComplete()) {
-                    print(event.sent());
+                    print(event.sent(), event.cellId());
                     if (isDone()) {
                         end.complete();
                     }

@@ -1,10 +1,13 @@
 package io.lockservice.client.cli.shell;
 
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.transport.Address;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -14,6 +17,7 @@ import picocli.CommandLine.ScopeType;
 /** The options of every command. Users can write them before or after the command's name. */
 public final class CellOptions {
     static final String VARIABLE = "LOCKSERVICE_CELL";
+    private static final String ID_VARIABLE = "LOCKSERVICE_CELL_ID";
     private static final String EMBEDDED = "http://127.0.0.1:7301,http://127.0.0.1:7302,http://127.0.0.1:7303";
     /** Includes quotes, because container engines keep the quotes in files of environment variables. */
     private static final Pattern BETWEEN = Pattern.compile("[,;\\s\"']+");
@@ -28,6 +32,15 @@ public final class CellOptions {
                     "addresses of replicas; default: the variable LOCKSERVICE_CELL, or else ports 7301 to 7303 on this"
                             + " machine")
     private @Nullable String cell;
+
+    @Option(
+            names = "--cell-id",
+            paramLabel = "ID",
+            scope = ScopeType.INHERIT,
+            description = "uses only the cell with this id; default: the variable LOCKSERVICE_CELL_ID")
+    private @Nullable String cellId;
+
+    private volatile Supplier<String> learnedCellId = () -> "";
 
     @Option(names = "--json", scope = ScopeType.INHERIT, description = "prints JSON")
     private boolean json;
@@ -58,6 +71,9 @@ public final class CellOptions {
     public Map<String, String> environment(Console console) {
         Map<String, String> variables = identity.environment(console);
         variables.put(VARIABLE, cell(console));
+        if (cellId != null) {
+            variables.put(ID_VARIABLE, cellId(console));
+        }
         return variables;
     }
 
@@ -76,9 +92,31 @@ public final class CellOptions {
         return Durations.ms("--timeout", timeoutSeconds, 0.1, MOST_SECONDS);
     }
 
-    /** Returns {@code --cell} with its value and a space before it, for a command that the user may run next; empty if it was not given. */
+    /** Returns {@code --cell} and {@code --cell-id} as far as they were given, each after a space, for a command that the user may run next. */
     public String cellOption() {
-        return cell == null ? "" : " --cell " + Shell.quoted(cell);
+        return (cell == null ? "" : " --cell " + Shell.quoted(cell))
+                + (cellId == null ? "" : " --cell-id " + Shell.quoted(cellId));
+    }
+
+    /** Returns the id that the user demands of the cell; empty for any. */
+    String cellId(Console console) {
+        try {
+            return Checked.cellId(cellId != null ? cellId : console.variable(ID_VARIABLE));
+        } catch (IllegalArgumentException wrong) {
+            throw CommandFailure.usage((cellId != null ? "--cell-id: " : ID_VARIABLE + ": ") + wrong.getMessage());
+        }
+    }
+
+    /** The command's calls to single replicas stay in the cell of this client, which is returned. */
+    LockServiceClient stayWith(LockServiceClient client) {
+        learnedCellId = client::cellId;
+        return client;
+    }
+
+    /** Returns the id of the cell in which the command works; empty if that is not known. */
+    String cellIdInUse(Console console) {
+        String learned = learnedCellId.get();
+        return learned.isEmpty() ? cellId(console) : learned;
     }
 
     /** Returns the URLs of the replicas as given by the user, in one string. */

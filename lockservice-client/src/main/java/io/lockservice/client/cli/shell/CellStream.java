@@ -11,6 +11,7 @@ import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.MultiMap;
@@ -116,7 +117,9 @@ public final class CellStream {
                     new WatchedStream(answer.body(), loop));
         }
         RuntimeException problem = Problems.of(response);
-        if (response.verdict(path) == Verdict.REFUSED && Finality.of(problem) != Finality.UNAUTHENTICATED) {
+        if (response.verdict(path) == Verdict.REFUSED
+                && Finality.of(problem) != Finality.UNAUTHENTICATED
+                && !response.refusesCellId()) {
             throw problem;
         }
         throw new IOException(problem.getMessage(), problem);
@@ -163,7 +166,10 @@ public final class CellStream {
         String secret = token.next();
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(replica() + path));
         headers.forEach(builder::header);
-
+        String cellId = shell.options().cellIdInUse(shell.console());
+        if (!cellId.isEmpty()) {
+            builder.setHeader(Call.CELL_ID, cellId);
+        }
         if (secret != null && replica().isTrusted(addresses)) {
             builder.header("Authorization", secret);
         }

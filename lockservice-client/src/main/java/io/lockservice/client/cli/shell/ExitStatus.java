@@ -79,6 +79,10 @@ public final class ExitStatus {
                     ? unreachable(away.detail(), false)
                     : unreachable(String.valueOf(cause.getMessage()), TlsFailure.reason(cause) != null);
         }
+        if (Problems.isCode(failure, ProblemCode.WRONG_CELL_ID)
+                && failure.getCause() instanceof LockServiceException other) {
+            return other.detail() + " (" + other.code() + ")";
+        }
         if (failure instanceof NoLeaderException leaderless) {
             return "the cell cannot serve requests now. `lockctl status` shows which replicas answer ("
                     + leaderless.code() + ", " + leaderless.detail() + ")";

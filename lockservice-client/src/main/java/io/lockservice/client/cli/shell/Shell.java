@@ -9,6 +9,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Pending;
 import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.calls.Page;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.calls.Raw;
@@ -48,12 +49,12 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Creates a client for a few calls at a time to the cell in the options. Sends nothing yet. */
     public LockServiceClient connect() {
-        return forFewCalls(forCell());
+        return options.stayWith(forFewCalls(forCell()));
     }
 
-    /** The same, but the client uses no other replicas than those at these addresses. */
+    /** The same, but the client uses no other replicas than those at these addresses, and only if they are of the command's cell. */
     public LockServiceClient connect(List<Address> addresses) {
-        return forFewCalls(at(addresses).followLeader(false));
+        return forFewCalls(at(addresses).followLeader(false).cellId(options.cellIdInUse(console)));
     }
 
     /** Creates the client that programs have, with or without channels. It takes longer to start. */
@@ -61,12 +62,15 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         LockServiceClient client = LockServiceClient.connect(
                 forCell().maxConnections(MOST_CONNECTIONS).channel(channel));
         client.loop().execute(() -> Vertx.currentContext().exceptionHandler(this::thrownOnLoop));
-        return client;
+        return options.stayWith(client);
     }
 
     /** A stale read is for the replicas that the user has named. */
     private ClientOptions forCell() {
-        return at(addresses()).followLeader(!options.stale().isGiven());
+        return at(addresses())
+                .followLeader(!options.stale().isGiven())
+                .cellId(options.cellId(console))
+                .cellChangesTo(console::note);
     }
 
     private ClientOptions at(List<Address> addresses) {
@@ -107,10 +111,22 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Sends a call to one replica, once. */
     public <T> Future<T> callAt(Address replica, ApiCall<T> call) {
-        LockServiceClient client = connect(List.of(replica));
+        return callOnce(connect(List.of(replica)), options.stale().on(call));
+    }
+
+    /** Asks a replica of any cell for the id of its cell. The result is empty if it knows none, or does not answer soon. */
+    public Future<String> cellIdAt(Address replica) {
+        // This route needs no credentials, which another cell may refuse.
+        ApiCall<Raw<CellApi.Liveness>> call = CellApi.isLive().raw();
+        return callOnce(forFewCalls(at(List.of(replica)).followLeader(false)), call)
+                .map(reply -> reply.response().cellId())
+                .otherwise("");
+    }
+
+    private static <T> Future<T> callOnce(LockServiceClient client, ApiCall<T> call) {
         // The client's own future could not call its handlers after the shutdown.
         Promise<T> reply = Promise.promise();
-        begin(client, call.with(Operation::onlyOnce)).future().onComplete(result -> {
+        client.call(call.with(Operation::onlyOnce)).future().onComplete(result -> {
             reply.handle(result);
             client.shutdown();
         });

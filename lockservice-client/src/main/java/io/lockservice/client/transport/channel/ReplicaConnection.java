@@ -32,6 +32,11 @@ final class ReplicaConnection implements ClientChannel.Owner {
     private boolean byHttp;
     private long httpSinceNanos;
 
+    /** The id of a cell that a channel to this address has refused within the last minute. */
+    private @Nullable String refusedCellId;
+
+    private long refusedNanos;
+
     ReplicaConnection(Address address, ChannelLoop loop, ChannelSettings settings, Dialer dialer, Transport http) {
         this.address = address;
         this.loop = loop;
@@ -47,9 +52,20 @@ final class ReplicaConnection implements ClientChannel.Owner {
      */
     void send(Call call, RequestMessages messages, @Nullable String current, Promise<Response> promise) {
         byHttp = byHttp && loop.nanoTime() - httpSinceNanos < HTTP_NANOS;
-        if (byHttp) {
+        if (refusedCellId != null && loop.nanoTime() - refusedNanos >= HTTP_NANOS) {
+            refusedCellId = null;
+        }
+        if (byHttp
+                || (refusedCellId != null && refusedCellId.equals(call.headers().get(Call.CELL_ID)))) {
             otherwise(call, promise);
-        } else if (channel != null && Objects.equals(authorization, current)) {
+            return;
+        }
+        promise.future().onSuccess(response -> {
+            if (response.isWhole() && response.refusesCellId()) {
+                leaveOtherCell(call);
+            }
+        });
+        if (channel != null && Objects.equals(authorization, current)) {
             channel.send(call, messages, promise);
         } else {
             ClientChannel opening = new ClientChannel(address, loop, settings, this);
@@ -59,6 +75,13 @@ final class ReplicaConnection implements ClientChannel.Owner {
             opening.send(call, messages, promise);
             dialer.dial(address, current, opening);
         }
+    }
+
+    /** A channel stays with its replica. By HTTP, a proxy with several cells behind it can choose again for each attempt. */
+    private void leaveOtherCell(Call refused) {
+        refusedCellId = refused.headers().get(Call.CELL_ID);
+        refusedNanos = loop.nanoTime();
+        channel = null;
     }
 
     void close() {

@@ -216,7 +216,10 @@ final class Channel implements WebSocketConnection.Listener {
     private void handle(ChannelRequest request) {
         caller.noteIfAnonymous();
         Exchange exchange = exchange(request);
-        exchange.guard(() -> request.route().handle(exchange));
+        exchange.guard(() -> {
+            all.server().cellId().check(request);
+            request.route().handle(exchange);
+        });
     }
 
     private Exchange exchange(ChannelRequest request) {

@@ -169,6 +169,11 @@ final class ChannelRequest implements RequestTransport {
     }
 
     @Override
+    public void cellId(String id) {
+        headers.cellId(id);
+    }
+
+    @Override
     public @Nullable Problem refusalOf(Body body) {
         return channel.refusalOf(body);
     }

@@ -13,6 +13,7 @@ final class ReplyHeaders {
     private final List<String> fields = new ArrayList<>(0);
 
     private @Nullable String stateFields;
+    private @Nullable String cellIdField;
 
     ReplyHeaders add(String name, String value) {
         fields.add(field(name, value));
@@ -29,12 +30,20 @@ final class ReplyHeaders {
                 + epoch + "\",\"" + RequestTransport.REPLICA + "\":\"" + replica + "\"";
     }
 
+    /** An id has no characters that JSON must escape. */
+    void cellId(String id) {
+        cellIdField = "\"" + RequestTransport.CELL_ID + "\":\"" + id + "\"";
+    }
+
     /** The headers as a JSON object, with a Content-Type unless {@code type} is null. */
     String json(@Nullable String type) {
         StringJoiner object = new StringJoiner(",", "{", "}");
         fields.forEach(object::add);
         if (stateFields != null) {
             object.add(stateFields);
+        }
+        if (cellIdField != null) {
+            object.add(cellIdField);
         }
         if (type != null) {
             object.add(field("Content-Type", type));

@@ -39,6 +39,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     private static final CharSequence REVISION_NAME = HttpHeaders.createOptimized(REVISION);
     private static final CharSequence EPOCH_NAME = HttpHeaders.createOptimized(EPOCH);
     private static final CharSequence REPLICA_NAME = HttpHeaders.createOptimized(REPLICA);
+    private static final CharSequence CELL_ID_NAME = HttpHeaders.createOptimized(CELL_ID);
 
     /** The headers of a reply and its objects. */
     private static final int HEAD_BYTES = 1 << 10;
@@ -232,6 +233,11 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         response.putHeader(REVISION_NAME, Long.toString(revision));
         response.putHeader(EPOCH_NAME, Long.toString(epoch));
         response.putHeader(REPLICA_NAME, Integer.toString(replica));
+    }
+
+    @Override
+    public void cellId(String id) {
+        response.putHeader(CELL_ID_NAME, id);
     }
 
     @Override

@@ -204,6 +204,7 @@ public final class EventSource {
     /** Sends the file of a checkpoint as fast as the client reads it. If the file cannot be opened, nothing is sent. */
     public Future<Void> sendFile(CheckpointStorage.Stored stored, String type) {
         transport.state(stored.revision(), stored.epoch(), server.replicaId());
+        server.cellId().addToReply(transport);
         Future<Void> sent = exchange.ownConnection("a file needs a connection of its own: ask for it by HTTP")
                 .sendFile(stored.file().toString(), type);
         exchange.waiting().sends(sent);

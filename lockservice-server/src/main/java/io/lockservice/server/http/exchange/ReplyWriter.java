@@ -88,6 +88,7 @@ final class ReplyWriter {
             state(answer);
         } else {
             transport.header(RequestTransport.REPLICA, Integer.toString(server.replicaId()));
+            server.cellId().addToReply(transport);
         }
         transport.reply(status, body);
         if (traced != null) {
@@ -106,5 +107,6 @@ final class ReplyWriter {
             var status = server.replica().status();
             transport.state(status.revision(), status.epoch(), server.replicaId());
         }
+        server.cellId().addToReply(transport);
     }
 }

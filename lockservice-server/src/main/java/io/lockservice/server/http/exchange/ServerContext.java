@@ -6,6 +6,7 @@ import io.lockservice.server.driver.ReplicaView;
  * What all exchanges of one HTTP server share.
  *
  * @param cell the cell's name
+ * @param cellId the cell's id
  * @param replicaId this replica's id
  * @param replica this replica
  * @param maxBodyBytes the maximum length of a JSON body
@@ -16,6 +17,7 @@ import io.lockservice.server.driver.ReplicaView;
  */
 public record ServerContext(
         String cell,
+        OwnCellId cellId,
         int replicaId,
         ReplicaView replica,
         int maxBodyBytes,

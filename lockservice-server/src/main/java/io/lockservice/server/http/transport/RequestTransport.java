@@ -28,6 +28,9 @@ public interface RequestTransport {
     /** The header with the id of the replica that answers. */
     String REPLICA = "Lockservice-Replica";
 
+    /** The header with the id of the cell for which a request is meant, or from which a reply comes. */
+    String CELL_ID = "Lockservice-Cell-Id";
+
     /** The HTTP method. */
     HttpMethod method();
 
@@ -73,6 +76,11 @@ public interface RequestTransport {
 
     /** Adds the headers {@link #REVISION}, {@link #EPOCH} and {@link #REPLICA} to the reply. */
     void state(long revision, long epoch, int replica);
+
+    /** Adds the header {@link #CELL_ID} to the reply. */
+    default void cellId(String id) {
+        header(CELL_ID, id);
+    }
 
     /** Why the reply to a read cannot be sent now, or null if it can. */
     default @Nullable Problem refusalOf(Body body) {

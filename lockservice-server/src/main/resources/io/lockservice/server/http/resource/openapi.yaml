@@ -13,6 +13,8 @@ info:
       Numbers and booleans may be in quotes. A JSON body needs `application/json` or no type.
     - **Every refusal** is a `Problem`. Decide by its `code`.
     - **`HEAD`** works wherever `GET` does, except for events and channels. `OPTIONS` lists the methods.
+    - **The id of the cell**: any request can have the header `Lockservice-Cell-Id` of an earlier reply. Another cell refuses it with
+      `wrong-cell-id`, before it looks at the credentials. A replica that is not ready and knows no id answers `no-leader` at once.
     - **Tracing**: any request can have the header `traceparent` of W3C Trace Context. Problems then have its `traceId`.
       A replica logs a traced request that ends with status 500 or more, or takes a second longer than its `waitMs`. An invalid
       `traceparent` is ignored.
@@ -92,6 +94,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/OpenedSession'}
@@ -125,6 +128,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionPage'}}}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -154,6 +158,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionDetail'}}}
         default: {$ref: '#/components/responses/Problem'}
     delete:
@@ -196,6 +201,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/KeptAlive'}
@@ -231,6 +237,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/LockPage'}}}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -276,6 +283,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Grant'}
@@ -296,6 +304,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Queued'}
@@ -319,6 +328,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Lock'}}}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         default: {$ref: '#/components/responses/Problem'}
@@ -343,6 +353,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Released'}
@@ -377,6 +388,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/CheckedSequencer'}
@@ -479,6 +491,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/octet-stream:
               schema: {type: string, format: binary}
@@ -491,6 +504,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '409': {$ref: '#/components/responses/Problem', description: '`not-a-file` or `replica-too-old`'}
         '410': {$ref: '#/components/responses/Problem', description: '`version-gone`'}
@@ -569,6 +583,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema:
@@ -642,6 +657,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Acls'}
@@ -671,6 +687,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema:
@@ -712,6 +729,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/NamedAcls'}
@@ -732,6 +750,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
         '404': {$ref: '#/components/responses/Problem', description: '`not-found`'}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -750,6 +769,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AclRules'}
@@ -770,6 +790,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AclCheck'}
@@ -794,6 +815,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -817,6 +839,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -854,6 +877,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/HistoryRule'}}}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
@@ -874,6 +898,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
         '404': {$ref: '#/components/responses/Problem', description: '`not-found`'}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
         default: {$ref: '#/components/responses/Problem'}
@@ -895,6 +920,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/HistoryRules'}}}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
         default: {$ref: '#/components/responses/Problem'}
@@ -929,6 +955,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/VersionPage'}}}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
@@ -949,6 +976,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '409': {$ref: '#/components/responses/Problem', description: '`not-a-file` or `replica-too-old`'}
         default: {$ref: '#/components/responses/Problem'}
@@ -991,6 +1019,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Rollback'}}}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '409': {$ref: '#/components/responses/Problem', description: '`cannot-roll-back` or `replica-too-old`'}
@@ -1034,6 +1063,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/OpenedHandle'}
@@ -1151,6 +1181,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/TransactionResult'}}}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '409':
@@ -1211,6 +1242,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/EventPage'}
@@ -1259,6 +1291,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Services'}
@@ -1307,6 +1340,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Service'}
@@ -1339,6 +1373,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/InstanceReport'}}}
         default: {$ref: '#/components/responses/Problem'}
     put:
@@ -1455,6 +1490,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/PrometheusTargets'}}
@@ -1488,6 +1524,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {type: object, additionalProperties: true}
@@ -1512,6 +1549,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Cell'}}}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -1527,6 +1565,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -1561,6 +1600,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/octet-stream:
               schema: {type: string, format: binary}
@@ -1627,6 +1667,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ReplicaList'}}}
         default: {$ref: '#/components/responses/Problem'}
     post:
@@ -1699,6 +1740,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Quotas'}
@@ -1727,6 +1769,7 @@ paths:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Caller'}
@@ -1801,6 +1844,7 @@ paths:
           description: It works.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Liveness'}
@@ -1818,6 +1862,7 @@ paths:
           description: The replica can serve.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Readiness'}
@@ -1826,6 +1871,7 @@ paths:
           description: The replica cannot serve now. `reason` says why.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
             Retry-After: {$ref: '#/components/headers/RetryAfter'}
           content:
             application/json:
@@ -1843,6 +1889,7 @@ paths:
           description: The metrics, in the text format of Prometheus.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             text/plain:
               schema: {type: string}
@@ -1866,6 +1913,7 @@ paths:
           description: What went wrong, and what to do.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             text/plain:
               schema: {type: string}
@@ -1884,6 +1932,7 @@ paths:
           description: An OpenAPI description.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
             application/yaml:
               schema: {type: string, format: binary}
@@ -1910,6 +1959,9 @@ components:
     Replica:
       description: the replica whose state the reply shows
       schema: {type: integer}
+    CellId:
+      description: the id of the cell, which is new after each bootstrap and restore. It is missing if the replica knows none
+      schema: {type: string}
     Data:
       description: >-
         identifies the data of each replica. If two replies have none in common, the cell was recreated in between, and its
@@ -2057,7 +2109,8 @@ components:
       description: >-
         Any request can be refused with 400 `bad-request` or `bad-name`, 401 `unauthenticated`, 403 `permission-denied`, 404
         `not-found`, 405 `method-not-allowed`, 406 `not-acceptable`, 410 `session-expired`, 412 `sequencer-invalid`, 413
-        `content-too-large`, 414 `uri-too-long`, 415 `unsupported-media-type`, 421 `wrong-cell`, 422 `idempotency-mismatch`, 429
+        `content-too-large`, 414 `uri-too-long`, 415 `unsupported-media-type`, 421 `wrong-cell` or `wrong-cell-id`,
+        422 `idempotency-mismatch`, 429
         `quota-exceeded` or `rate-limited`, 431 `headers-too-large`, 500 `internal`, 503 `no-leader`, `overloaded` or `too-stale`,
         and 507 `storage-full`.
       headers:
@@ -2081,6 +2134,7 @@ components:
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
         Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
@@ -2097,6 +2151,7 @@ components:
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
         Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
     Written:
       description: The file.
       headers:
@@ -2104,6 +2159,7 @@ components:
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
         Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
       content: {application/json: {schema: {$ref: '#/components/schemas/Stat'}}}
     Made:
       description: The directory.
@@ -2111,6 +2167,7 @@ components:
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
         Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
       content: {application/json: {schema: {$ref: '#/components/schemas/Stat'}}}
     Registered:
       description: The instance.
@@ -2118,6 +2175,7 @@ components:
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
         Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/RegisteredInstance'}
@@ -2139,6 +2197,7 @@ components:
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
         Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Leader'}
@@ -3149,6 +3208,7 @@ components:
         - locks
       properties:
         cell: {type: string, description: the name of the cell}
+        id: {type: [string, 'null'], description: 'the id of the cell, as in the header `Lockservice-Cell-Id`'}
         epoch: {type: integer, format: int64}
         revision: {type: integer, format: int64}
         leader: {type: [integer, 'null'], description: the id of the replica that leads}
@@ -3351,3 +3411,4 @@ components:
         - internal
         - uri-too-long
         - headers-too-large
+        - wrong-cell-id

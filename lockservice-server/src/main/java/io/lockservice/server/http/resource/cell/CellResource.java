@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.bootstrap.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.Exchange;
@@ -50,6 +51,8 @@ public record CellResource(
 
     private void status(JsonGenerator json, Answer answer, Reply.CellState state) throws IOException {
         json.writeStringField("cell", cell);
+        CellId id = own.get().cellId();
+        json.writeStringField("id", id.isKnown() ? id.toString() : null);
         json.writeNumberField("epoch", answer.epoch());
         json.writeNumberField("revision", answer.revision());
         leader(json, answer);

@@ -1,0 +1,56 @@
+package io.lockservice.client.languages;
+
+import static io.lockservice.client.testkit.LockServiceCell.await;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One address whose TCP connections go to several replicas in turn. Unlike a {@link Relay}, it carries channels. */
+final class Balancer implements AutoCloseable {
+    private final Vertx vertx = Vertx.vertx();
+    private final NetClient client = vertx.createNetClient();
+    private final List<NetSocket> connections = new ArrayList<>();
+    private final NetServer server;
+    private List<String> urls;
+
+    Balancer(String... replicas) {
+        urls = List.of(replicas);
+        server = await(vertx.createNetServer().connectHandler(this::connect).listen(0, "127.0.0.1"));
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + server.actualPort();
+    }
+
+    /** Breaks all connections. The next one goes to the first of these replicas, or breaks if there are none. */
+    synchronized void leadTo(String... replicas) {
+        urls = List.of(replicas);
+        connections.forEach(NetSocket::close);
+        connections.clear();
+    }
+
+    private synchronized void connect(NetSocket in) {
+        if (urls.isEmpty()) {
+            in.close();
+            return;
+        }
+        URI replica = URI.create(urls.get(connections.size() % urls.size()));
+        connections.add(in.pause());
+        client.connect(replica.getPort(), replica.getHost())
+                .onFailure(down -> in.close())
+                .onSuccess(out -> {
+                    in.pipeTo(out);
+                    out.pipeTo(in);
+                });
+    }
+
+    @Override
+    public void close() {
+        await(vertx.close());
+    }
+}
