@@ -20,6 +20,8 @@ import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.history.ClockDoubts;
+import io.lockservice.cell.history.DeletionChunks;
 import io.lockservice.cell.history.HistoryRules;
 import io.lockservice.cell.history.Horizons;
 import io.lockservice.cell.history.PastVersions;
@@ -94,6 +96,21 @@ final class MeasuredHeapTest {
             cell.write("config/" + longName(n), 100);
             cell.call(ClientCall.of(
                     new Request.DeleteNode(TestCell.name("config/" + longName(n)), false, Condition.NONE)));
+        }),
+        DELETION_CHUNKS(DeletionChunks.class, (cell, n) -> {
+            cell.beginHistory();
+            cell.apply(new Command.Continue(1, 0));
+            cell.call(ClientCall.of(new Request.SetHistoryRule(new HistoryRule(TestCell.name("config"), 1, 0))));
+            String top = "config/" + longName(n);
+            for (int i = 0; i < 50; i++) {
+                cell.write(top + "/" + i, 0);
+            }
+            cell.call(ClientCall.of(new Request.DeleteNode(TestCell.name(top), true, Condition.NONE)));
+            for (Command next = cell.machine.pendingWork().next(0);
+                    next != null;
+                    next = cell.machine.pendingWork().next(0)) {
+                cell.apply(next);
+            }
         }),
         HISTORY_RULES(HistoryRules.class, (cell, n) -> {
             cell.write(longName(n), 0);
@@ -348,8 +365,9 @@ final class MeasuredHeapTest {
         new Filled().machine.tables().forEach(table -> unfilled.add(table.getClass()));
         Arrays.stream(Kind.values()).forEach(kind -> unfilled.remove(kind.table));
         // An unfinished tree or session is less than the hundreds of nodes or handles that it is about.
+        // The periods of wrong clocks are at most 32.
         assertEquals(
-                Set.of(HeapLimit.class, PendingTrees.class, EndedSessions.class),
+                Set.of(HeapLimit.class, PendingTrees.class, EndedSessions.class, ClockDoubts.class),
                 unfilled,
                 "add a kind for each table that can grow");
     }
