@@ -311,7 +311,7 @@ final class Feed {
     private boolean isSameCell(Response reply) {
         boolean hasSameData = cell.isStill(reply, client.dataOfCell());
         String named = reply.cellId();
-        boolean isSame = cellId.isEmpty() || named.isEmpty() ? hasSameData : named.equals(cellId);
+        boolean isSame = (cellId.isEmpty() || named.isEmpty()) ? hasSameData : named.equals(cellId);
         cellId = isSame && named.isEmpty() ? cellId : named;
         return isSame;
     }

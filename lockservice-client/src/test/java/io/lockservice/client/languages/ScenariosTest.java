@@ -72,6 +72,7 @@ class ScenariosTest {
     void awaitCell() throws InterruptedException {
         tests++;
         cell.awaitAllReady();
+        cell.awaitCell(status -> status.hasNonNull("id"));
     }
 
     private static Drivers drivers(String urls, Duration lease, Duration timeout) throws Exception {

@@ -1,5 +1,6 @@
 package io.lockservice.server.contract;
 
+import io.lockservice.process.Backoff;
 import io.lockservice.server.EmbeddedCell;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.ReplicaServer;
@@ -55,6 +56,11 @@ public final class ContractCell implements AutoCloseable {
                 .toCompletionStage()
                 .toCompletableFuture());
         urls = cell.replicas().stream().map(ReplicaServer::url).toList();
+        // A new cell can serve a moment before its replicas know its id.
+        Backoff backoff = new Backoff();
+        while (!cell.replicas().stream().allMatch(each -> each.status().cellId().isKnown())) {
+            backoff.pause();
+        }
     }
 
     /** Where the replicas answer, in the order of their ids. */
