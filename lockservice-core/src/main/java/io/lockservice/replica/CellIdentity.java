@@ -28,6 +28,8 @@ public final class CellIdentity {
     /** A member counts as gone after this silence. A running one sends its address every second. */
     public static final long SILENCE_MS = 3_000;
 
+    private static final int MOST_CLAIMS = 64;
+
     private final ReplicaSettings settings;
     private final Paxos paxos;
     private final Supplier<ClusterVersion> level;
@@ -37,6 +39,9 @@ public final class CellIdentity {
 
     /** For each replica, the data with which it was admitted although it had no id and was no member. */
     private final Map<Integer, Long> admitted = new HashMap<>();
+
+    /** For the data of senders without an id, when they have first claimed the place of a member. */
+    private final Map<Long, Long> claimedNanos = new HashMap<>();
 
     /** For how long this process has run, without its stalls. */
     private long listenedNanos;
@@ -155,7 +160,7 @@ public final class CellIdentity {
     private boolean admitsWithoutId(Sender sender, List<Message> messages) {
         int replica = sender.replica();
         boolean isListed = members().member(replica).isPresent();
-        if (isListed && !isAwaited(replica) && !isSilent(replica)) {
+        if (isListed && !isAwaited(replica) && (isRival(sender) || !isSilent(replica))) {
             return false;
         }
         boolean joins = messages.stream().anyMatch(each -> bootstrap(each) instanceof BootstrapMessage.Hello);
@@ -167,6 +172,15 @@ public final class CellIdentity {
         // A replica that was removed before it had the id must be able to learn of its removal.
         return admitted.getOrDefault(replica, 0L) == sender.dataIncarnation()
                 || (!isListed && messages.stream().allMatch(CellIdentity::onlyAsks));
+    }
+
+    /** Whether the sender has run beside the member with its number. It is then no successor, even while that member restarts. */
+    private boolean isRival(Sender sender) {
+        if (claimedNanos.size() < MOST_CLAIMS) {
+            claimedNanos.putIfAbsent(sender.dataIncarnation(), listenedNanos);
+        }
+        long sinceNanos = claimedNanos.getOrDefault(sender.dataIncarnation(), listenedNanos);
+        return heardNanos.getOrDefault(sender.replica(), 0L) - sinceNanos >= SILENCE_MS * 1_000_000;
     }
 
     private static boolean onlyAsks(Message message) {

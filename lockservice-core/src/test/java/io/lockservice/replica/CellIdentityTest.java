@@ -78,6 +78,17 @@ final class CellIdentityTest {
     }
 
     @Test
+    void anEmptyReplicaThatHasRunBesideAMemberDoesNotReplaceItLater() {
+        cluster.run(SETTLE_MS);
+        assertEquals(REFUSE, judge(1, CellId.NONE, HELLO));
+        cluster.run(SETTLE_MS);
+
+        cluster.crash(1);
+        cluster.run(SETTLE_MS);
+        assertEquals(REFUSE, judge(1, CellId.NONE, HELLO));
+    }
+
+    @Test
     void aStallOfTheJudgeIsNoSilenceOfAMember() {
         cluster.run(SETTLE_MS);
         cluster.partition(2);

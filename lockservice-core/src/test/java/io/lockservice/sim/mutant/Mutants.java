@@ -24,7 +24,7 @@ final class Mutants {
             new Mutant(
                     "an empty replica replaces a running member",
                     "replica/CellIdentity",
-                    "isListed && !isAwaited(replica) && !isSilent(replica)",
+                    "isRival(sender) || !isSilent(replica)",
                     "false"),
             new Mutant(
                     "each leader makes the id of the cell again",
