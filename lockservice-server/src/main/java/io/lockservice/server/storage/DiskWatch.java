@@ -74,9 +74,7 @@ public final class DiskWatch implements AutoCloseable {
         void makeReserve() throws IOException;
 
         /** See {@link PastFiles#sweep}. */
-        default boolean sweepPast(long spareBytes) {
-            return false;
-        }
+        boolean sweepPast(long spareBytes);
     }
 
     /**
@@ -123,7 +121,10 @@ public final class DiskWatch implements AutoCloseable {
         try {
             long freeBytes = disk.freeBytes();
             long neededBytes = neededBytes();
-            if (disk.sweepPast(freeBytes - neededBytes - SPARE_CHECKPOINTS * disk.checkpointBytes())) {
+            // Under a quota the disk can be full although it reports free space.
+            boolean isFull = disk.isJournalWaiting() || looksUntilTry > 0;
+            long spareBytes = freeBytes - neededBytes - SPARE_CHECKPOINTS * disk.checkpointBytes();
+            if (disk.sweepPast(isFull ? Long.MIN_VALUE / 2 : spareBytes)) {
                 freeBytes = disk.freeBytes();
             }
             spare(freeBytes - neededBytes >= SPARE_CHECKPOINTS * disk.checkpointBytes());

@@ -108,7 +108,8 @@ public final class PastFiles {
             }
             isShortened = !isOver;
             oldestFirst.remove(oldest);
-            delete(oldest.name(), spare > 0 && oldest.bytes() <= segmentBytes);
+            // A download may still read a checkpoint, so only segments are shortened.
+            delete(oldest.name(), spare > 0 && oldest.name().endsWith(".journal"));
             keptBytes -= oldest.bytes();
             spare += oldest.bytes();
             isAnyDeleted = true;

@@ -48,9 +48,8 @@ public record ReplicaDisk(Path directory, SegmentedJournal journal, CheckpointSt
         journal.makeReserve();
     }
 
-    /** Under a quota the disk can be full although it reports free space. The journal has then used its reserve. */
     @Override
     public boolean sweepPast(long spareBytes) {
-        return past.sweep(hasReserve() && !isJournalWaiting() ? spareBytes : Long.MIN_VALUE / 2);
+        return past.sweep(spareBytes);
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.server.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.DiskSpace;
 import java.io.IOException;
@@ -25,6 +26,13 @@ class DiskWatchTest {
         private boolean broken;
         private boolean fitsReserve = true;
         private int tries;
+        private long spareForPast;
+
+        @Override
+        public boolean sweepPast(long spareBytes) {
+            spareForPast = spareBytes;
+            return false;
+        }
 
         @Override
         public long freeBytes() throws IOException {
@@ -68,6 +76,16 @@ class DiskWatchTest {
     private void look(long freeBytes) {
         disk.freeBytes = freeBytes;
         watch.look();
+    }
+
+    @Test
+    void aMissingReserveCostsThePastOnlyIfItCannotBeMade() {
+        disk.fitsReserve = false;
+        watch.look();
+        assertEquals(8_900, disk.spareForPast);
+
+        watch.look();
+        assertTrue(disk.spareForPast < 0);
     }
 
     @Test
