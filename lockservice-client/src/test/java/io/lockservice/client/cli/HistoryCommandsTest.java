@@ -231,7 +231,10 @@ class HistoryCommandsTest {
                 .failed(1, "Delete it?");
 
         run("rm -r ~/large").succeeded();
-        run("rollback ~/large --quiet --to previous").succeeded();
+        Ran refused = run("rollback ~/large --to previous");
+        refused.failed(1, "needs a revision");
+        run(refused.err().split("`", -1)[1].replace("lockctl ", "") + " --quiet")
+                .succeeded();
 
         assertEquals(1_200, run("ls ~/large").out().lines().count());
     }

@@ -85,6 +85,13 @@ public final class RollbackCommand extends PastCommand {
         String top = named(name);
         Moment to = givenTo.equals(PREVIOUS) ? beforeLastChange(cell, top) : Moments.read(shell(), "--to", givenTo);
         HistoryApi.Rollback plan = cell.call(HistoryApi.planRollback(top, to, unchangedSince));
+        if (givenTo.equals(PREVIOUS) && !isDryRun && plan.transactions() > 1) {
+            // After an interruption, the same command would undo a part of this rollback.
+            throw CommandFailure.refused(
+                    "not-confirmed",
+                    "nothing was changed: a rollback in several transactions needs a revision. Run `"
+                            + cell.rollbackCommand(top, Moments.argument(to)) + "`");
+        }
         if (!isDryRun
                 && !isConfirmed
                 && console().canAsk()
