@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An index of the events that delete a node with an ACL for reading. That ACL has also hidden the events from before it was set, and those
@@ -41,6 +42,25 @@ public final class ProtectedDeletions {
 
     /** Selects the events after a position that a later deletion hides from a reader, whom the ACLs of {@code admits} list. */
     public Predicate<Event> hiding(EventPosition after, Predicate<String> admits, AclRules rules) {
+        return new Predicate<>() {
+            /** Most reads want no event at all, and need not pay for this. */
+            private @Nullable Map<Long, Long> hiddenBefore;
+
+            @Override
+            public boolean test(Event event) {
+                Map<Long, Long> hidden = hiddenBefore == null ? refusing(after, admits) : hiddenBefore;
+                hiddenBefore = hidden;
+                Name name = hidden.isEmpty() || event.name() == null ? null : new Name(event.name());
+                while (name != null && hidden.getOrDefault(hash(name.path()), 0L) <= event.revision()) {
+                    name = rules.sourceOf(name);
+                }
+                return name != null;
+            }
+        };
+    }
+
+    /** For the hash of each name, the revision of its last deletion whose ACL refuses the reader. */
+    private Map<Long, Long> refusing(EventPosition after, Predicate<String> admits) {
         // Both are only looked up, never iterated.
         Map<String, Boolean> admitted = new HashMap<>();
         Map<Long, Long> hiddenBefore = new HashMap<>();
@@ -52,13 +72,7 @@ public final class ProtectedDeletions {
                 hiddenBefore.putIfAbsent(each.nameHash(), each.revision());
             }
         }
-        return event -> {
-            Name name = hiddenBefore.isEmpty() || event.name() == null ? null : new Name(event.name());
-            while (name != null && hiddenBefore.getOrDefault(hash(name.path()), 0L) <= event.revision()) {
-                name = rules.sourceOf(name);
-            }
-            return name != null;
-        };
+        return hiddenBefore;
     }
 
     private static long hash(String name) {
