@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class RecordedLogTest {
     @ParameterizedTest
-    @ValueSource(ints = {1, 6, 7, 8})
+    @ValueSource(ints = {1, 6, 7, 8, 9})
     void commandsAndCheckpointsOfAReleaseGiveTheStateThatTheyGaveThen(int version) throws IOException {
         for (RecordedLog log : RecordedLog.of(version)) {
             StateMachine whole = new StateMachine(TestCell.CELL, RecordedLog.MAX_CONTENT_BYTES);
