@@ -1,7 +1,6 @@
 package io.lockservice.replica;
 
 import io.lockservice.bootstrap.BootstrapMessage;
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;

@@ -1,7 +1,5 @@
 package io.lockservice.replica;
 
-import io.lockservice.bootstrap.CellId;
-
 /**
  * What a new process must know about earlier processes of the same replica. They may have had different settings.
  *

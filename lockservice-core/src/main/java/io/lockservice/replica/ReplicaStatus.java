@@ -1,7 +1,6 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.cell.history.History;
 import io.lockservice.log.DiskSpace;
 import java.util.List;

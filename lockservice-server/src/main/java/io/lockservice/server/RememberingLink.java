@@ -1,7 +1,7 @@
 package io.lockservice.server;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
 import io.lockservice.server.bus.ReplicaBus;
 import io.lockservice.server.driver.PeerLink;

@@ -9,8 +9,8 @@ import static io.lockservice.settings.Setting.DISK_RESERVE_BYTES;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.JOURNAL_SEGMENT_BYTES;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Replica;
 import io.lockservice.server.backup.ScheduledBackups;

@@ -1,6 +1,6 @@
 package io.lockservice.server;
 
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Limit;

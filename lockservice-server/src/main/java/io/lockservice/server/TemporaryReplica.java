@@ -3,12 +3,12 @@ package io.lockservice.server;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
 import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
 import io.lockservice.server.bus.Incarnation;
 import io.lockservice.server.bus.ReplicaBus;

@@ -64,7 +64,6 @@ final class ServerArchitectureTest {
     static final ArchRule HTTP = only(
             "http",
             "server.admission..",
-            "bootstrap..",
             "settings..",
             "share..",
             "api..",

@@ -1,9 +1,9 @@
 package io.lockservice.replica.scripted;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.PaxosMessageCodec;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;

@@ -6,13 +6,13 @@ import static io.lockservice.settings.Setting.QUOTAS_CONTENT_BYTES;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.Member;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;

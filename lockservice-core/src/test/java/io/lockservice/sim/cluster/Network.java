@@ -1,6 +1,6 @@
 package io.lockservice.sim.cluster;
 
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
 import java.util.ArrayList;
 import java.util.HashSet;

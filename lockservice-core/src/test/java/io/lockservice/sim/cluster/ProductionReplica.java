@@ -2,8 +2,8 @@ package io.lockservice.sim.cluster;
 
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;

@@ -1,7 +1,7 @@
 package io.lockservice.sim.cluster;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;

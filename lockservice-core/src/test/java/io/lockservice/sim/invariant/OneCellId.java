@@ -1,6 +1,6 @@
 package io.lockservice.sim.invariant;
 
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.sim.cluster.Host;

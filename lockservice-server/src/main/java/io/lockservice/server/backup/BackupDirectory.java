@@ -1,7 +1,7 @@
 package io.lockservice.server.backup;
 
 import io.lockservice.api.PercentText;
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.storage.checkpoint.BackupFile;
 import io.lockservice.server.storage.files.DirectoryFiles;

@@ -1,6 +1,6 @@
 package io.lockservice.server.bus;
 
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.text.SocketFailure;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;

@@ -3,8 +3,8 @@ package io.lockservice.server.bus;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
 
 import io.lockservice.bootstrap.BootstrapMessage;
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.CellIdentity.Sender;
 import io.lockservice.replica.CellIdentity.Verdict;

@@ -1,7 +1,7 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.bootstrap.BootstrapMessage;
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.CellIdentity.Sender;
 import io.lockservice.server.logging.ThrottledLog;

@@ -1,7 +1,7 @@
 package io.lockservice.server.driver;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.Configuration;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
 
 /** What the driver needs from the bus. */

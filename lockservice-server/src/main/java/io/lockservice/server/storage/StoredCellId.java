@@ -1,6 +1,6 @@
 package io.lockservice.server.storage;
 
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;

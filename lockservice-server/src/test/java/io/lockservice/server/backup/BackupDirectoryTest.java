@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.process.Needs;
+import io.lockservice.replica.CellId;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.storage.checkpoint.DamagedCheckpoint;
 import java.io.IOException;

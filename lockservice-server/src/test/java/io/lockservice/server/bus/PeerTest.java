@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.server.LogLines;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -3,7 +3,7 @@ package io.lockservice.server.bus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.bootstrap.BootstrapMessage;
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.CellIdentity.Sender;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,12 +4,12 @@ import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Journal;
 import io.lockservice.log.Member;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaSettings;

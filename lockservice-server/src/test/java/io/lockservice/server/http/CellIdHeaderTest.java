@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.log.DiskSpace;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.bootstrap.CellId;
 import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
+import io.lockservice.replica.CellId;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.Main;
 import io.lockservice.server.storage.StoredCellId;

@@ -3,7 +3,7 @@ package io.lockservice.server.http.exchange;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
-import io.lockservice.bootstrap.CellId;
+import io.lockservice.replica.CellId;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.request.RequestHeaders;
 import io.lockservice.server.http.transport.RequestTransport;

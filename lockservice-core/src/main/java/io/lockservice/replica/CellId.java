@@ -1,4 +1,4 @@
-package io.lockservice.bootstrap;
+package io.lockservice.replica;
 
 import io.lockservice.log.Configuration;
 import io.lockservice.wire.Hash64;
