@@ -121,6 +121,10 @@ final class FullStateTest {
     }
 
     private HttpResponse<String> write(CellProcesses cell, int id, String directory, String content) throws Exception {
+        if (content.length() <= SMALL_BYTES) {
+            // A transaction makes no parents. If this write is refused, so is the transaction.
+            send(cell, id, "PUT", "/v1/files" + directory + "first?parents=true", "");
+        }
         return content.length() > SMALL_BYTES
                 ? send(cell, id, "PUT", "/v1/files" + directory + "0?parents=true", content)
                 : send(
@@ -129,7 +133,7 @@ final class FullStateTest {
                         "POST",
                         "/v1/txn",
                         IntStream.range(0, FILES_IN_A_TRANSACTION)
-                                .mapToObj(i -> "{\"op\":\"write\",\"parents\":true,\"name\":\"" + directory + i
+                                .mapToObj(i -> "{\"op\":\"write\",\"name\":\"" + directory + i
                                         + "\",\"content\":\"" + content + "\"}")
                                 .collect(Collectors.joining(",", "{\"then\":[", "]}")));
     }
