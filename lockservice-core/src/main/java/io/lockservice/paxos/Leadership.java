@@ -1,5 +1,6 @@
 package io.lockservice.paxos;
 
+import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 import static io.lockservice.settings.Setting.PAXOS_WINDOW_BYTES;
@@ -172,7 +173,9 @@ public final class Leadership {
      */
     boolean isDiskBehind() {
         long mostBytes = Math.min(settings.get(PAXOS_WINDOW_BYTES) / 2, unsyncedRoomBytes);
-        return host.unsyncedBytes() > Math.max(mostBytes, LEAST_UNSYNCED_BYTES);
+        // The longest write must not make a healthy disk seem to be behind, or every leader would resign over it.
+        long leastBytes = Math.max(LEAST_UNSYNCED_BYTES, 2 * settings.get(HTTP_MAX_BODY_BYTES));
+        return host.unsyncedBytes() > Math.max(mostBytes, leastBytes);
     }
 
     /** Sets the memory limit for records that wait for the disk. */
