@@ -61,6 +61,9 @@ final class SmallHeapTest {
             cell.useRelease(Release.newest());
             cell.start(1);
             cell.awaitLeader(0);
+            // Without a checkpoint, the next start may find no slot chosen, and take the cell for a new one.
+            RetryingClient founder = new RetryingClient(cell, 1, () -> {});
+            founder.ask("GET", "/v1/cell/checkpoint", null, new byte[0]);
             cell.kill(1);
             cell.useCurrent();
             cell.start(1);
