@@ -236,6 +236,7 @@ public final class Bootstrap {
                 ? "the cell is bootstrapped once all of its replicas have been started; waiting for " + awaited()
                 : "the cell continues from its backup once all of its replicas have been started; waiting for "
                         + awaited()
+                        + ". A replica with old data does not count: start it with an empty directory"
                         + ". If one of them never returns, remove it from the configuration files of the others and restart"
                         + " those";
     }
