@@ -133,8 +133,8 @@ final class FullStateTest {
                         "POST",
                         "/v1/txn",
                         IntStream.range(0, FILES_IN_A_TRANSACTION)
-                                .mapToObj(i -> "{\"op\":\"write\",\"name\":\"" + directory + i
-                                        + "\",\"content\":\"" + content + "\"}")
+                                .mapToObj(i -> "{\"op\":\"write\",\"name\":\"" + directory + i + "\",\"content\":\""
+                                        + content + "\"}")
                                 .collect(Collectors.joining(",", "{\"then\":[", "]}")));
     }
 
