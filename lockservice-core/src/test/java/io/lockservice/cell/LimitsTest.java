@@ -83,6 +83,13 @@ final class LimitsTest {
         known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "Undelivered.DELIVERY_BYTES", 300L));
         known.putAll(Map.of("PendingChanges.MOST_EXAMINED", 100L, "CallConflicts.MOST_OF_A_SESSION", 1_000L));
         known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
+        known.putAll(Map.of("HistoryReads.MOST_OFFERED", 10L, "ProtectedDeletions.ENTRY_BYTES", 40L));
+        known.putAll(Map.of("UnnotedChunks.LEAST_SIZE", 100L, "UnnotedChunks.LONGEST_MS", 30_000L));
+        known.put("UnnotedChunks.MOST_REVISIONS_BETWEEN", 100L);
+        // These count only with the history's notes.
+        known.putAll(Map.of("ClockDoubts.MOST", 32L, "ClockDoubts.MOST_EXAMINED", 10_000L));
+        known.putAll(Map.of("ClockDoubts.OPEN", Long.MAX_VALUE, "ClockDoubts.TOLERANCE_MS", 1_000L));
+        known.put("History.MOST_LATER_ACLS", 8L);
         // This one counts only for long names and attributes.
         known.put("EventLog.MOST_LONG_CHARS", 256L << 10);
         // These count only once the history has begun.
