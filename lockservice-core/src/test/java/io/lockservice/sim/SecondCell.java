@@ -18,6 +18,7 @@ import io.lockservice.sim.cluster.Conditions;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.ProductionReplica;
+import io.lockservice.sim.invariant.OneValuePerSlot;
 import io.lockservice.sim.invariant.Violation;
 import java.util.List;
 import java.util.Objects;
@@ -34,14 +35,16 @@ final class SecondCell {
     private static final long RESTORED_AT_MS = 1_900_000_000_000L;
 
     private final Cluster first;
+    private final OneValuePerSlot decided;
     private final List<Host> members;
     private final Cluster second;
     private final SplittableRandom random;
     private final Marks marks;
 
     /** {@code first} must be whole and at rest. */
-    SecondCell(Cluster first, SplittableRandom random, Marks marks) {
+    SecondCell(Cluster first, OneValuePerSlot decided, SplittableRandom random, Marks marks) {
         this.first = first;
+        this.decided = decided;
         this.members = first.members();
         this.random = random;
         this.marks = marks;
@@ -57,7 +60,9 @@ final class SecondCell {
         // Nothing protects a cell that was never upgraded.
         List<Host> reached = firstId.isKnown() ? members : List.of();
         second.alsoSendTo(reached);
+        long membersSlot = decided.configurationSlot();
         restore(backup);
+        expect(decided.configurationSlot() == membersSlot, "no replica of the second cell takes a place in the first");
         Host restored = second.host(1);
         CellId secondId = replica(restored).cellId();
         Configuration secondMembers = replica(restored).configuration();

@@ -87,6 +87,9 @@ public final class Simulation {
 
     private static final long MILLION = 1_000_000;
 
+    /** This million of seeds has some that were recorded as runs that skip the log. They keep their runs. */
+    private static final long RECORDED_MILLION = 14;
+
     /** The released versions. */
     static final List<Integer> RELEASES = List.of(1, 6, 7, 8);
 
@@ -108,11 +111,11 @@ public final class Simulation {
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
-        List<Integer> releases = Math.abs(seed) > FIRST_RESTORING ? RELEASES : RELEASES.subList(0, 2);
+        List<Integer> releases = isRestoring(seed) ? RELEASES : RELEASES.subList(0, 2);
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan, releases) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
-        boolean skips = Math.abs(seed) > FIRST_SKIPPING && Math.abs(seed) / MILLION % 2 == 1;
+        boolean skips = Math.abs(seed) > FIRST_SKIPPING && (!isRestoring(seed) || Math.abs(seed) / MILLION % 2 == 1);
         plan = skips ? brief.skippingLog(forPlan, Math.abs(seed) % 4 >= 2) : brief;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
@@ -175,6 +178,10 @@ public final class Simulation {
         }
     }
 
+    private static boolean isRestoring(long seed) {
+        return Math.abs(seed) > FIRST_RESTORING && Math.abs(seed) / MILLION != RECORDED_MILLION;
+    }
+
     /**
      * The seed of run {@code number}. Every second seed is negative: in these runs followers learn late what was
      * chosen, which leaves more room for errors.
@@ -233,8 +240,8 @@ public final class Simulation {
         fallSilent();
         converge();
         explain();
-        if (Math.abs(seed) > FIRST_RESTORING && Math.abs(seed) % 5 < 2) {
-            new SecondCell(cluster, new SplittableRandom(~seed), marks).live(backup);
+        if (isRestoring(seed) && Math.abs(seed) % 5 < 2) {
+            new SecondCell(cluster, invariants.decided(), new SplittableRandom(~seed), marks).live(backup);
         }
         marks.hit("began with version " + plan.guards().firstVersion());
         used.finish();
