@@ -1,6 +1,7 @@
 package io.lockservice.paxos;
 
 import static io.lockservice.settings.Setting.CLOCK_DRIFT_PERCENT;
+import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_BATCH_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
@@ -19,6 +20,7 @@ class StalledDiskTest {
     private static final long MOST_BYTES = Leadership.LEAST_UNSYNCED_BYTES + 4 * COMMAND_BYTES;
     private static final Settings SMALL = Settings.DEFAULT
             .with(CLOCK_DRIFT_PERCENT, 1)
+            .with(HTTP_MAX_BODY_BYTES, 1 << 18)
             .with(PAXOS_PIPELINE_SLOTS, 2)
             .with(PAXOS_BATCH_BYTES, COMMAND_BYTES)
             .with(PAXOS_CHUNK_BYTES, 100_000)
