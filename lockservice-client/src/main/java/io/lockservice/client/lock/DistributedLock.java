@@ -90,7 +90,8 @@ public final class DistributedLock {
 
     /**
      * Acquires all of these locks or none. It waits for one after the other, in the order of their names, and holds the earlier ones
-     * meanwhile. So two such calls never cause a deadlock. The wait in {@code options} is for all locks together.
+     * meanwhile. So two such calls never cause a deadlock, unless {@link LockOptions#withActor} gives concurrent calls the same actor.
+     * The wait in {@code options} is for all locks together.
      *
      * @return the locks once all are held. Fails as {@link LockRequest#held()} does, and with {@code lock-lost} if an earlier lock is
      *     lost during the wait. After a failure or a cancellation, the client releases what it had got

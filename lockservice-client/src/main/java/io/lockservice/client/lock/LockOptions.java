@@ -37,6 +37,10 @@ public record LockOptions(
         String actor) {
 
     private static final Pattern ACTOR = Pattern.compile("[\\x21-\\x7E]{0,64}");
+
+    /** Stands for a name that each call picks. It is no component of its own, because this record is released. */
+    private static final String OWN_ACTOR = "own-*";
+
     private static final AtomicLong ACTORS = new AtomicLong();
     private static final LockOptions EXCLUSIVE =
             new LockOptions(LockMode.EXCLUSIVE, null, "", LockCreation.EPHEMERAL, 0, null);
@@ -114,9 +118,21 @@ public record LockOptions(
         return new LockOptions(mode, waitTime, note, create, lockDelayMs, reclaim, value);
     }
 
-    /** For a new actor, which holds no other lock and waits for none. So this request is never refused as a deadlock. */
+    /**
+     * Each call with these options is a new actor, so threads may share them. That actor holds no other lock and waits for none. So a
+     * request for one lock is never refused as a deadlock. {@link #actor()} is then {@code own-*}, and each call replaces the star.
+     */
     public LockOptions withOwnActor() {
-        return withActor("own-" + ACTORS.incrementAndGet());
+        return withActor(OWN_ACTOR);
+    }
+
+    /** These options with the actor's real name, if each call is to have its own. */
+    LockOptions forOneCall() {
+        return actor.equals(OWN_ACTOR) ? withActor(newActor()) : this;
+    }
+
+    static String newActor() {
+        return "own-" + ACTORS.incrementAndGet();
     }
 
     /** The request, which is the same for every poll of this length. */

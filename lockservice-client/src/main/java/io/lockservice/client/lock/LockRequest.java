@@ -90,7 +90,7 @@ public final class LockRequest extends PendingLock {
         this.session = locks.session();
         this.retries = session.client().retries();
         this.name = name;
-        this.options = options;
+        this.options = options.forOneCall();
         this.put = put;
     }
 

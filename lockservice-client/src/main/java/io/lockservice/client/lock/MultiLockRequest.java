@@ -36,7 +36,8 @@ final class MultiLockRequest {
         this.locks = locks;
         this.loop = locks.session().client().loop();
         this.names = names.iterator();
-        this.options = options.actor().isEmpty() ? options.withOwnActor() : options;
+        // One actor for all locks, so that the cell knows what this call holds while it waits.
+        this.options = (options.actor().isEmpty() ? options.withOwnActor() : options).forOneCall();
         this.startNanos = loop.nanoTime();
     }
 

@@ -21,7 +21,7 @@ final class ThreadActors {
     private record Hold(HeldLock lock, Actor actor) {}
 
     private static final class Actor {
-        final String name = LockOptions.exclusive().withOwnActor().actor();
+        final String name = LockOptions.newActor();
 
         /** Whether the cell may count a grant as this actor's that its thread has released. */
         boolean isStale;

@@ -128,8 +128,9 @@ class DistributedLockTest {
     void requestsNameTheActorWithinTheSession() {
         fixture.now(locks.acquire(NAME, FOREVER.withActor("thread-7")));
         fixture.now(locks.acquire(NAME + "/a", FOREVER));
-        fixture.now(locks.acquire(NAME + "/b", FOREVER.withOwnActor()));
-        fixture.now(locks.acquire(NAME + "/c", FOREVER.withOwnActor()));
+        LockOptions constant = FOREVER.withOwnActor();
+        fixture.now(locks.acquire(NAME + "/b", constant));
+        fixture.now(locks.acquire(NAME + "/c", constant));
         List<String> actors = puts(mine).stream()
                 .map(call -> call.headers().getOrDefault("Lockservice-Actor", "none"))
                 .toList();

@@ -275,6 +275,21 @@ class LockStepsTest {
         assertThat(now(second).isHeld()).isTrue();
     }
 
+    /** If the two calls of one session were one actor, it would hold B and wait for A, which closes a cycle. */
+    @Test
+    void callsThatShareOptionsWithAnOwnActorCauseNoDeadlock() {
+        LockOptions constant = LockOptions.exclusive().withOwnActor();
+        HeldLocks first = now(locks.acquireAll(List.of(B), constant));
+        Pending<HeldLocks> other = others.acquireAll(List.of(A, B), constant);
+        fixture.time.advanceMs(100);
+        Pending<HeldLocks> second = locks.acquireAll(List.of(A), constant);
+        fixture.time.advanceMs(1_000);
+
+        first.release();
+        now(other).release();
+        assertThat(now(second).isHeld()).isTrue();
+    }
+
     @Test
     void aWaitForSeveralLocksThatFailsReleasesTheEarlierOnes() {
         fixture.now(others.acquire(B, LockOptions.exclusive()));
