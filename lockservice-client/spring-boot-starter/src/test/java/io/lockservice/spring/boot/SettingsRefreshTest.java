@@ -442,6 +442,10 @@ class SettingsRefreshTest extends SettingsFixture {
         for (String door : List.of("byCall", "byProvider", "byLookup", "byPrototype", "byNestedName")) {
             assertEquals(2, context.getBean(door, Door.class).width(), door);
         }
+        assertThat(output.getAll())
+                .contains("'byLookup' was created again: it may use any key, because 'lookup' has the Environment")
+                .contains(
+                        "'byNestedName' was created again: it may use any key, because it has an empty prefix, or a key");
     }
 
     @Test
@@ -498,6 +502,11 @@ class SettingsRefreshTest extends SettingsFixture {
         write("shop.yml", "base: 2\nshop.size: 3");
         until(() -> output.getAll().contains("gives new values to [shop.size]"));
         assertThat(created).containsExactlyInAnyOrder("byProperties3", "byEnvironment2");
+        assertThat(output.getAll())
+                .containsOnlyOnce("The bean 'byValue' was created again: it uses [door.width]")
+                .containsOnlyOnce("The bean 'byProperties' was created again: it uses [shop]")
+                .contains(
+                        "The bean 'byEnvironment' was created again: it may use any key, because 'byEnvironment' gets the Environment");
     }
 
     @Test

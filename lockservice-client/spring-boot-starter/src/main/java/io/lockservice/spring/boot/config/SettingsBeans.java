@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -40,6 +42,12 @@ final class SettingsBeans {
             RootBeanDefinition definition,
             @Nullable ConfigurationProperties properties,
             Map<DependencyDescriptor, String> values) {
+        /** The name that the application has given it, in quotes. */
+        String label() {
+            return "'" + (ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name)
+                    + "'";
+        }
+
         boolean isScoped() {
             return RefreshAutoConfiguration.REFRESH_SCOPE_NAME.equals(definition.getScope());
         }
@@ -80,7 +88,7 @@ final class SettingsBeans {
     /** The beans with properties or the refresh scope that have to follow a change. Each comes after those that it injects. */
     List<Bean> touchedBy(SettingsChange change) {
         return withDependencies(all.keySet()).stream()
-                .filter(bean -> bean.isScoped() ? scopedKeys(bean).anyMatch(change::touches) : bean.isBoundTo(change))
+                .filter(bean -> bean.isScoped() ? whyRebuilt(bean, change).isPresent() : bean.isBoundTo(change))
                 .toList();
     }
 
@@ -107,9 +115,10 @@ final class SettingsBeans {
                 .flatMap(each -> Stream.of(factory.getDependenciesForBean(each)));
     }
 
-    /** The empty name stands for all keys. A bean that names no key is in the scope because it gets its values in another way. */
-    private Stream<String> scopedKeys(Bean bean) {
-        List<String> keys = new ArrayList<>();
+    /** Why a bean in the refresh scope has to be created again; empty if it can stay. The manual's page on settings lists the rules. */
+    Optional<String> whyRebuilt(Bean bean, SettingsChange change) {
+        Set<String> keys = new TreeSet<>();
+        List<String> unknown = new ArrayList<>();
         for (Bean each : withDependencies(Set.of(bean.name()))) {
             if (each.properties() != null) {
                 keys.add(each.properties().prefix());
@@ -121,15 +130,27 @@ final class SettingsBeans {
                                 .toList()
                                 .toString();
                 keys.addAll(SettingsChange.placeholdersIn(annotations));
-                if (annotations.contains("#{")
-                        || EnvironmentAware.class.isAssignableFrom(each.type())
-                        || hasEnvironment(each)
-                        || injectedInto(each.name()).anyMatch(this::keepsEnvironment)) {
-                    keys.add("");
+                if (annotations.contains("#{")) {
+                    unknown.add(each.label() + " has an expression #{...}");
                 }
+                if (EnvironmentAware.class.isAssignableFrom(each.type()) || hasEnvironment(each)) {
+                    unknown.add(each.label() + " gets the Environment, the context or an ObjectProvider");
+                }
+                injectedInto(each.name())
+                        .filter(this::keepsEnvironment)
+                        .forEach(other -> unknown.add("'" + other + "' has the Environment or the context in a field"));
             }
         }
-        return keys.isEmpty() ? Stream.of("") : keys.stream();
+        // A bean that names no key is in the scope because it gets its values in another way.
+        if (keys.isEmpty()) {
+            unknown.add("it names no key");
+        } else if (keys.remove("")) {
+            unknown.add("it has an empty prefix, or a key that begins with a placeholder");
+        }
+        List<String> changed = keys.stream().filter(change::touches).toList();
+        return changed.isEmpty()
+                ? unknown.stream().findFirst().map(why -> "it may use any key, because " + why)
+                : Optional.of("it uses " + changed);
     }
 
     /** Whether the bean is handed the environment, or something that leads to it or to unknown beans. */

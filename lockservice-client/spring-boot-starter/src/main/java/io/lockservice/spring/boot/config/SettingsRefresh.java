@@ -2,6 +2,7 @@ package io.lockservice.spring.boot.config;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +96,17 @@ final class SettingsRefresh {
         SettingsBeans beans = new SettingsBeans(context.getBeanFactory());
         new SettingsTrial(context, beans, change).run();
         List<SettingsBeans.Bean> touched = beans.touchedBy(change);
+        // The reasons are taken now, because a new bean may inject others than the old one.
+        Map<String, String> reasons = new HashMap<>();
+        touched.stream()
+                .filter(SettingsBeans.Bean::isScoped)
+                .forEach(bean -> beans.whyRebuilt(bean, change).ifPresent(why -> reasons.put(bean.name(), why)));
+        Set<String> rebuilt = new HashSet<>();
         change.apply();
-        Map<Integer, Throwable> failures = refresh(touched, change.keys());
+        Map<Integer, Throwable> failures = refresh(touched, change.keys(), rebuilt);
         if (!failures.isEmpty()) {
             change.undo();
-            failures.keySet().removeAll(refresh(touched, change.keys()).keySet());
+            failures.keySet().removeAll(refresh(touched, change.keys(), rebuilt).keySet());
             if (!failures.isEmpty()) {
                 Throwable failure = failures.values().iterator().next();
                 throw new IllegalStateException(failure.getMessage(), failure);
@@ -107,17 +114,24 @@ final class SettingsRefresh {
             // The same steps fail with the former settings. So the change is not the cause, and may be part of the
             // cure.
             change.apply();
-            refresh(touched, change.keys())
+            refresh(touched, change.keys(), rebuilt)
                     .values()
                     .forEach(still -> LOG.error("A bean fails with both the old and the new settings", still));
         }
         settings.accept(next);
+        touched.stream()
+                .filter(bean -> rebuilt.contains(bean.name()))
+                .forEach(bean ->
+                        LOG.info("The bean " + bean.label() + " was created again: " + reasons.get(bean.name())));
         LOG.info("The change of " + files + " gives new values to " + change.keys());
         beans.all().filter(bean -> !bean.isScoped()).forEach(bean -> warnIfStale(bean, beans, change));
     }
 
-    /** Takes every step, whatever the application's code throws, and returns the failures by the number of their step. */
-    private Map<Integer, Throwable> refresh(List<SettingsBeans.Bean> touched, Set<String> keys) {
+    /**
+     * Takes every step, whatever the application's code throws, and returns the failures by the number of their step. Adds the names of
+     * the beans that it creates to {@code rebuilt}.
+     */
+    private Map<Integer, Throwable> refresh(List<SettingsBeans.Bean> touched, Set<String> keys, Set<String> rebuilt) {
         List<Runnable> steps = new ArrayList<>();
         Set<String> unused = new HashSet<>();
         List<SettingsBeans.Bean> scoped =
@@ -138,6 +152,7 @@ final class SettingsRefresh {
         scoped.forEach(bean -> steps.add(() -> {
             if (!unused.contains(bean.name()) || !bean.definition().isLazyInit()) {
                 context.getBean(bean.name());
+                rebuilt.add(bean.name());
             }
         }));
         Map<Integer, Throwable> failures = new TreeMap<>();
