@@ -131,6 +131,18 @@ public interface Loop {
         });
     }
 
+    /**
+     * Runs {@code task} on a thread beside the loop, where it waits for no other task. Call every executor of the program from such a
+     * task, because {@code execute} may block, or run its task at once. Thread-safe, and works after the client is closed.
+     *
+     * @hidden
+     */
+    default void offload(Runnable task) {
+        ExecutorService thread = newThread("lockservice-offload");
+        thread.execute(task);
+        thread.shutdown();
+    }
+
     /** Completes when {@code awaited} succeeds or fails, but after {@code atMostMs} at the latest. */
     default Future<Void> within(long atMostMs, Future<?> awaited) {
         Promise<Void> promise = Promise.promise();

@@ -60,7 +60,7 @@ final class ServiceNameResolver extends NameResolver {
                 dns,
                 Objects.requireNonNullElse(args.getOffloadExecutor(), ForkJoinPool.commonPool()),
                 () -> context.execute(this::update));
-        this.changes = change -> context.execute(this::update);
+        this.changes = change -> fromLoop(this::update);
     }
 
     @Override
@@ -107,10 +107,13 @@ final class ServiceNameResolver extends NameResolver {
         if (!isResolving) {
             isResolving = true;
             registry.resolve(target.service())
-                    .onComplete(
-                            found -> context.execute(() -> resolved(found)),
-                            failure -> context.execute(() -> failed(failure)));
+                    .onComplete(found -> fromLoop(() -> resolved(found)), failure -> fromLoop(() -> failed(failure)));
         }
+    }
+
+    /** Enters the context from another thread. The context runs its tasks on its caller's thread, and they call the channel's executors. */
+    private void fromLoop(Runnable task) {
+        registry.client().loop().offload(() -> context.execute(task));
     }
 
     private void resolved(Service found) {

@@ -67,9 +67,10 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
         return order;
     }
 
-    /** Leaves the client's own thread, where slow subscribers would delay keep-alives. */
-    private static <T> Mono<T> asked(Supplier<Future<T>> question) {
+    /** Leaves the client's own thread first, because slow subscribers or a scheduler that blocks would delay keep-alives. */
+    private <T> Mono<T> asked(Supplier<Future<T>> question) {
         return Mono.fromCompletionStage(() -> question.get().toCompletionStage())
+                .publishOn(Schedulers.fromExecutor(registry.client().loop()::offload))
                 .publishOn(Schedulers.parallel());
     }
 }

@@ -43,7 +43,7 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
             for (Map.Entry<? extends MetadataKey, ?> each : all.entrySet()) {
                 instance = instance.withMetadata(each.getKey().getName(), String.valueOf(each.getValue()));
             }
-            return LocalDiscovery.answer(register(serviceName, instance));
+            return LocalDiscovery.answer(registry, register(serviceName, instance));
         });
     }
 
@@ -52,20 +52,22 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
         checkRegistrarOptionsNotNull(options);
         checkAddressNotNull(options.ipAddress());
         return Uni.createFrom()
-                .deferred(() -> LocalDiscovery.answer(register(
-                        options.serviceName(),
-                        new Instance(
-                                options.ipAddress(),
-                                options.defaultPort(),
-                                options.tags() == null ? List.of() : options.tags(),
-                                options.metadata() == null ? Map.of() : options.metadata(),
-                                1))));
+                .deferred(() -> LocalDiscovery.answer(
+                        registry,
+                        register(
+                                options.serviceName(),
+                                new Instance(
+                                        options.ipAddress(),
+                                        options.defaultPort(),
+                                        options.tags() == null ? List.of() : options.tags(),
+                                        options.metadata() == null ? Map.of() : options.metadata(),
+                                        1))));
     }
 
     /** Deregisters all instances of the service that were registered here. */
     @Override
     public Uni<Void> deregisterServiceInstance(String serviceName) {
-        return Uni.createFrom().deferred(() -> LocalDiscovery.answer(deregister(serviceName)));
+        return Uni.createFrom().deferred(() -> LocalDiscovery.answer(registry, deregister(serviceName)));
     }
 
     private synchronized Future<Void> register(String service, Instance instance) {

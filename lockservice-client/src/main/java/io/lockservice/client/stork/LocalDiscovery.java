@@ -54,17 +54,19 @@ final class LocalDiscovery implements ServiceDiscovery {
             Future<Service> known = registry.resolve(name);
             return known.succeeded()
                     ? Uni.createFrom().item(told(known.result()))
-                    : answer(known).map(this::told);
+                    : answer(registry, known).map(this::told);
         });
     }
 
     /**
      * Converts a future. Without a Vert.x context, the result moves from the client's own thread to Mutiny's default
-     * executor, because slow subscribers would delay keep-alives.
+     * executor, because slow subscribers would delay keep-alives. Another thread calls that executor, which may block.
      */
-    static <T> Uni<T> answer(Future<T> future) {
+    static <T> Uni<T> answer(NameRegistry registry, Future<T> future) {
         Uni<T> answer = Uni.createFrom().completionStage(future.toCompletionStage());
-        return Vertx.currentContext() == null ? answer.emitOn(Infrastructure.getDefaultExecutor()) : answer;
+        return Vertx.currentContext() == null
+                ? answer.emitOn(registry.client().loop()::offload).emitOn(Infrastructure.getDefaultExecutor())
+                : answer;
     }
 
     private List<ServiceInstance> told(Service service) {

@@ -6,6 +6,10 @@ import io.vertx.core.Context;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +22,10 @@ public final class VertxLoop implements Loop, ChannelLoop {
     private final Context context;
     private final LongSupplier nanoTime;
     private final Suspensions suspensions;
+
+    /** Reuses threads, because a busy watch needs one for each batch. They end after an idle second, so nobody has to close them. */
+    private final Executor beside = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), VertxLoop::daemon);
 
     /** The thread of the event loop, once it is known. */
     private volatile @Nullable Thread thread;
@@ -96,6 +104,17 @@ public final class VertxLoop implements Loop, ChannelLoop {
     @Override
     public Runnable later(long delayMs, Runnable task) {
         return after(delayMs, task)::cancel;
+    }
+
+    @Override
+    public void offload(Runnable task) {
+        beside.execute(task);
+    }
+
+    private static Thread daemon(Runnable work) {
+        Thread made = new Thread(work, "lockservice-offload");
+        made.setDaemon(true);
+        return made;
     }
 
     /** A timer that is set on the loop, and may be cancelled before that. */

@@ -93,6 +93,11 @@ public final class WatchedLoop implements Loop {
     }
 
     @Override
+    public void offload(Runnable task) {
+        loop.offload(task);
+    }
+
+    @Override
     public <T> Future<T> call(Supplier<Future<T>> work) {
         return Loop.super.call(() -> calls.track(work.get(), this));
     }

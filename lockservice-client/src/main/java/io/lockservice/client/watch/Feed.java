@@ -191,17 +191,28 @@ final class Feed {
         return done.future();
     }
 
-    /** A pool that is full now may have room later, and the position is already past what the task tells. */
+    /** Calls the executor from another thread, because it may block its caller, or run the task there. */
     private void offer(Executor executor, Runnable task, int refusals) {
+        Consumer<Throwable> again = refused -> loop.execute(() -> offerLater(executor, task, refusals, refused));
+        give(loop::offload, () -> give(executor, task, again), again);
+    }
+
+    /** Catches errors too, because there may be too little memory to start a thread. */
+    private static void give(Executor executor, Runnable task, Consumer<Throwable> onRefusal) {
         try {
             executor.execute(task);
-        } catch (RuntimeException refused) {
-            if (!isClosed) {
-                LOG.log(
-                        refusals == 0 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
-                        "the watch of " + name + " stands still until its executor takes a task: " + refused);
-                pause = loop.after(client.retries().pauseMs(refusals + 1), () -> offer(executor, task, refusals + 1));
-            }
+        } catch (RuntimeException | Error refused) {
+            onRefusal.accept(refused);
+        }
+    }
+
+    /** A pool that is full now may have room later, and the position is already past what the task tells. */
+    private void offerLater(Executor executor, Runnable task, int refusals, Throwable refused) {
+        if (!isClosed) {
+            LOG.log(
+                    refusals == 0 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
+                    "the watch of " + name + " stands still until its executor takes a task: " + refused);
+            pause = loop.after(client.retries().pauseMs(refusals + 1), () -> offer(executor, task, refusals + 1));
         }
     }
 

@@ -63,7 +63,10 @@ public final class WatchOptions {
         return new WatchOptions(isRecursive, false, hasUnknownTypes, since, cellId, executor);
     }
 
-    /** The listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not. */
+    /**
+     * The listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not. The executor is
+     * never called on the loop, so it too may block, or run the listener on the thread that calls it.
+     */
     public WatchOptions withExecutor(Executor value) {
         return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, since, cellId, Objects.requireNonNull(value));
     }

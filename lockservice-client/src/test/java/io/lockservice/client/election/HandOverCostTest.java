@@ -8,6 +8,7 @@ import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.observe.ClientObserver;
+import io.lockservice.client.virtual.DirectExecutor;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import java.util.ArrayList;

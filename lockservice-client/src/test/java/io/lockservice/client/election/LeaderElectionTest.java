@@ -9,6 +9,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.DirectExecutor;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ScriptedNetwork;
 import io.lockservice.client.virtual.VirtualTime;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.virtual.DirectExecutor;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;

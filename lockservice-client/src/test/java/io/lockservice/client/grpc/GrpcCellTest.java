@@ -22,6 +22,7 @@ import io.lockservice.client.cell.Registrar;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
+import io.vertx.core.Context;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -174,6 +177,25 @@ final class GrpcCellTest extends CellTest {
                 open("lockservice:///web?tag=r%26d&tag=red"),
                 "UNAVAILABLE: no instance of web with the tag r&d and red is up");
         awaitAnswers(open("lockservice:///web?tag=red"), "UNAVAILABLE: no instance of web with the tag red is up");
+    }
+
+    @Test
+    void theExecutorsOfAChannelAreNotCalledOnTheEventLoop() throws Exception {
+        Set<Boolean> onLoop = ConcurrentHashMap.newKeySet();
+        Executor direct = task -> {
+            onLoop.add(Context.isOnEventLoopThread());
+            task.run();
+        };
+        ManagedChannel channel = Grpc.newChannelBuilder("lockservice:///web", InsecureChannelCredentials.create())
+                .offloadExecutor(direct)
+                .executor(direct)
+                .build();
+        channels.add(channel);
+        Future<String> patient = ClientCalls.futureUnaryCall(
+                channel.newCall(NamedServer.WHO, CallOptions.DEFAULT.withWaitForReady()), "");
+        add("a", JsonObject.of("address", "localhost"));
+        assertEquals("a", patient.get());
+        assertEquals(Set.of(false), onLoop);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.virtual.ReplicaMode;
+import io.smallrye.mutiny.infrastructure.Infrastructure;
 import io.smallrye.stork.Stork;
 import io.smallrye.stork.api.Metadata;
 import io.smallrye.stork.api.NoServiceInstanceFoundException;
@@ -90,6 +91,21 @@ class StorkTest {
         fixture.time.advanceMs(30_000);
         offer("2", Instance.at("10.0.0.2", 80));
         assertEquals(2, known(web).size(), "and it is kept up to date");
+    }
+
+    @Test
+    void aDirectExecutorOfMutinyDoesNotRunOnTheLoop() throws Exception {
+        TestConfiguration.discover("web", Map.of());
+        Infrastructure.setDefaultExecutor(Runnable::run);
+        try {
+            CompletableFuture<Thread> thread = service("web")
+                    .getInstances()
+                    .map(ignored -> Thread.currentThread())
+                    .subscribeAsCompletionStage();
+            assertNotEquals(Thread.currentThread(), later(thread), "the loop is this thread");
+        } finally {
+            Infrastructure.setDefaultExecutor();
+        }
     }
 
     @Test

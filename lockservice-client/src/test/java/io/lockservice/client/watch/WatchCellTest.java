@@ -9,9 +9,11 @@ import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.node.Contents;
+import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +62,32 @@ class WatchCellTest extends CellTest {
         assertThat(updates.take().changes()).map(NodeChange::name).containsExactly(APP + "/size");
         config.close();
         watch.close();
+    }
+
+    /** The executor first blocks, like a pool that waits for room. Then it runs the task itself, like {@code CallerRunsPolicy}. */
+    @Test
+    void anExecutorThatBlocksItsCallerDoesNotStopTheClient() throws InterruptedException {
+        LockServiceClient client = client();
+        CompletableFuture<Boolean> isOnLoop = new CompletableFuture<>();
+        CompletableFuture<Boolean> room = new CompletableFuture<>();
+        BlockingQueue<WatchEvent> told = new LinkedBlockingQueue<>();
+        WatchOptions options = WatchOptions.node().withExecutor(task -> {
+            isOnLoop.complete(Context.isOnEventLoopThread());
+            room.join();
+            task.run();
+        });
+        write(client, APP + "/slow", "0");
+        try (Watch watch = Watch.of(client, APP + "/slow", options, told::addAll)) {
+            watch.start().await();
+            try {
+                write(client(), APP + "/slow", "1");
+                assertThat(isOnLoop.join()).as("on the event loop").isFalse();
+                write(client, APP + "/slow", "2");
+            } finally {
+                room.complete(true);
+            }
+            assertThat(told.take().revision()).isLessThan(told.take().revision());
+        }
     }
 
     @Test

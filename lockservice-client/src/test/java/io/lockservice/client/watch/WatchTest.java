@@ -13,8 +13,10 @@ import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.virtual.Cell;
+import io.lockservice.client.virtual.DirectExecutor;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ScriptedNetwork;
+import io.lockservice.client.virtual.VirtualTime;
 import io.lockservice.wire.Version;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -43,7 +45,9 @@ class WatchTest {
 
     private final ClientFixture world = new ClientFixture();
     private final Cell cell = world.cell;
-    private final LockServiceClient client = world.client();
+    private final VirtualTime.Machine machine = world.time.machine();
+    private final LockServiceClient client =
+            world.client(machine, ClientOptions.of(ClientFixture.A, ClientFixture.B, ClientFixture.C));
     private final List<String> told = new ArrayList<>();
 
     private final WatchListener listener = new WatchListener() {
@@ -73,7 +77,8 @@ class WatchTest {
     };
 
     @BeforeEach
-    void createFile() {
+    void prepare() {
+        machine.threads(DirectExecutor::new);
         cell.write(FILE, "0");
     }
 

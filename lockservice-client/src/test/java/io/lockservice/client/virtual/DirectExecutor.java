@@ -1,20 +1,20 @@
-package io.lockservice.client.election;
+package io.lockservice.client.virtual;
 
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Does everything at once in the caller's thread, until a task hangs. */
-final class DirectExecutor extends AbstractExecutorService {
+public final class DirectExecutor extends AbstractExecutorService {
     private int left;
     private boolean shutdown;
 
-    DirectExecutor() {
+    public DirectExecutor() {
         this(Integer.MAX_VALUE);
     }
 
     /** Runs only the first {@code tasks}, as if the last of them never ended. */
-    DirectExecutor(int tasks) {
+    public DirectExecutor(int tasks) {
         left = tasks;
     }
 
