@@ -337,7 +337,7 @@ final class Feed {
         List<WatchEvent> events = new ArrayList<>();
         for (EventApi.Event sent : reply.value().events()) {
             // After a gap, a replica that lags may begin before the position.
-            WatchEvent event = sent.revision() > position ? WatchEvent.of(sent, cellId, options) : null;
+            WatchEvent event = sent.revision() > position ? WatchEvent.of(sent, name, cellId, options) : null;
             if (event != null) {
                 events.add(event);
             }

@@ -11,29 +11,32 @@ import org.jspecify.annotations.Nullable;
 /** One event of the cell. Immutable. */
 public final class WatchEvent {
     private final EventApi.Event sent;
+    private final String watched;
     private final String cellId;
     private final Event.@Nullable Type type;
     private final @Nullable Content content;
 
-    private WatchEvent(EventApi.Event sent, String cellId, Event.@Nullable Type type, @Nullable Content content) {
+    private WatchEvent(
+            EventApi.Event sent, String watched, String cellId, Event.@Nullable Type type, @Nullable Content content) {
         this.sent = sent;
+        this.watched = watched;
         this.cellId = cellId;
         this.type = type;
         this.content = content;
     }
 
     /** Null if only a newer cell has this type, unless the options ask for such events. */
-    static @Nullable WatchEvent of(EventApi.Event sent, String cellId, WatchOptions options) {
+    static @Nullable WatchEvent of(EventApi.Event sent, String watched, String cellId, WatchOptions options) {
         for (Event.Type type : Event.Type.values()) {
             if (type.label().equals(sent.type())) {
-                return new WatchEvent(sent, cellId, type, sent.content());
+                return new WatchEvent(sent, watched, cellId, type, sent.content());
             }
         }
-        return options.hasUnknownTypes ? new WatchEvent(sent, cellId, null, null) : null;
+        return options.hasUnknownTypes ? new WatchEvent(sent, watched, cellId, null, null) : null;
     }
 
     WatchEvent with(@Nullable Content read) {
-        return new WatchEvent(sent, cellId, type, read);
+        return new WatchEvent(sent, watched, cellId, type, read);
     }
 
     /** The revision of the change. */
@@ -51,9 +54,14 @@ public final class WatchEvent {
         return Objects.requireNonNull(type);
     }
 
-    /** The node, with the cell's real name. Empty if a session has expired. */
+    /** The node, with the cell's real name. Empty if a session has expired. To compare it, use {@link #nameAsWatched}. */
     public String name() {
         return sent.name();
+    }
+
+    /** {@link #name}, but with the cell's name as the watch was given it, such as {@code local}. A {@link TreeCache} has these names. */
+    public String nameAsWatched() {
+        return name().isEmpty() ? "" : Draft.spelledLike(watched, name());
     }
 
     /** The node as it was at the end of this revision. If it was gone by then: null, or the last stat of a node with a ledger. */
@@ -69,7 +77,7 @@ public final class WatchEvent {
         return content;
     }
 
-    /** {@link #content} as UTF-8 text, or null. */
+    /** {@link #content} as UTF-8 text. Check for null, which is common if a file is written often. */
     public @Nullable String text() {
         return content == null ? null : new String(content.bytes(), StandardCharsets.UTF_8);
     }

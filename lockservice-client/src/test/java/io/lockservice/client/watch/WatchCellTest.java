@@ -45,7 +45,11 @@ class WatchCellTest extends CellTest {
         Watch watch = Watch.of(client, "/ls/local/app", WatchOptions.tree(), new WatchListener() {
             @Override
             public void changed(List<WatchEvent> events) {
-                events.forEach(event -> System.out.println(event.type() + " " + event.name() + " " + event.text()));
+                for (WatchEvent event : events) {
+                    // Null unless the event writes a file that has not changed again since.
+                    String text = event.text();
+                    System.out.println(event.type() + " " + event.nameAsWatched() + (text == null ? "" : " " + text));
+                }
             }
 
             @Override
@@ -62,6 +66,20 @@ class WatchCellTest extends CellTest {
         assertThat(updates.take().changes()).map(NodeChange::name).containsExactly(APP + "/size");
         config.close();
         watch.close();
+    }
+
+    @Test
+    void anEventHasItsNameInBothSpellings() throws InterruptedException {
+        LockServiceClient client = client();
+        write(client, APP + "/named", "0");
+        BlockingQueue<WatchEvent> told = new LinkedBlockingQueue<>();
+        try (Watch watch = Watch.of(client, "/ls/local/app/named", WatchOptions.node(), told::addAll)) {
+            watch.start().await();
+            write(client, APP + "/named", "1");
+            WatchEvent event = told.take();
+            assertThat(event.name()).isEqualTo("/ls/test/app/named");
+            assertThat(event.nameAsWatched()).isEqualTo("/ls/local/app/named");
+        }
     }
 
     /** The executor first blocks, like a pool that waits for room. Then it runs the task itself, like {@code CallerRunsPolicy}. */
