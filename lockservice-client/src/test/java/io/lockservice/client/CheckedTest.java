@@ -103,20 +103,20 @@ class CheckedTest {
     @Test
     void aWaitMayHaveAnyDuration() {
         DistributedLock locks = DistributedLock.of(fixture.session(client));
-        HeldLock held = fixture.now(locks.acquire("/ls/local/a", LockOptions.exclusive()));
+        HeldLock held = fixture.now(locks.acquireAsync("/ls/local/a", LockOptions.exclusive()));
         DistributedLock others = DistributedLock.of(fixture.session(fixture.client()));
         for (long seconds : new long[] {0, -1, Long.MIN_VALUE}) {
             Duration wait = Duration.ofSeconds(seconds);
             Future<HeldLock> none =
-                    others.acquire("/ls/local/a", LockOptions.exclusive().waitAtMost(wait));
+                    others.acquireAsync("/ls/local/a", LockOptions.exclusive().waitAtMost(wait));
             fixture.time.advanceMs(100);
             ClientFixture.failure(LockHeldException.class, none);
         }
         Duration forever = Duration.ofSeconds(Long.MAX_VALUE, 999_999_999);
         Future<HeldLock> waiting =
-                others.acquire("/ls/local/a", LockOptions.exclusive().waitAtMost(forever));
+                others.acquireAsync("/ls/local/a", LockOptions.exclusive().waitAtMost(forever));
         Future<HeldLock> turn =
-                locks.acquire("/ls/local/a", LockOptions.exclusive().waitAtMost(forever));
+                locks.acquireAsync("/ls/local/a", LockOptions.exclusive().waitAtMost(forever));
         fixture.time.advanceMs(TimeUnit.HOURS.toMillis(1));
         assertFalse(waiting.isComplete() || turn.isComplete());
         fixture.now(held.release());
@@ -143,6 +143,6 @@ class CheckedTest {
         Session session = fixture.session(patient);
         fixture.time.advanceMs(60_000);
         assertTrue(session.isSafe());
-        fixture.now(DistributedLock.of(session).acquire("/ls/local/a", LockOptions.exclusive()));
+        fixture.now(DistributedLock.of(session).acquireAsync("/ls/local/a", LockOptions.exclusive()));
     }
 }

@@ -47,7 +47,7 @@ final class SpentKeysTest {
         fixture.network.useChannel();
 
         write();
-        HeldLock lock = fixture.now(DistributedLock.of(session).acquire(LOCK, LockOptions.exclusive()));
+        HeldLock lock = fixture.now(DistributedLock.of(session).acquireAsync(LOCK, LockOptions.exclusive()));
         fixture.now(lock.release());
         write();
 
@@ -90,8 +90,8 @@ final class SpentKeysTest {
     void theKeyOfALongWaitForALockStays() {
         fixture.network.useChannel();
         DistributedLock others = DistributedLock.of(fixture.session(fixture.client()));
-        HeldLock theirs = fixture.now(others.acquire(LOCK, LockOptions.exclusive()));
-        Future<HeldLock> waiting = DistributedLock.of(session).acquire(LOCK, LockOptions.exclusive());
+        HeldLock theirs = fixture.now(others.acquireAsync(LOCK, LockOptions.exclusive()));
+        Future<HeldLock> waiting = DistributedLock.of(session).acquireAsync(LOCK, LockOptions.exclusive());
         fixture.time.advanceMs(30_000);
         fixture.now(theirs.release());
         ClientFixture.result(waiting);

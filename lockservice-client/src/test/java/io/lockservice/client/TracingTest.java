@@ -57,11 +57,11 @@ final class TracingTest {
     void aWaitForALockStaysInTheTrace() {
         LockServiceClient other = fixture.client();
         HeldLock held = fixture.now(
-                DistributedLock.of(fixture.session(other)).acquire("/ls/local/job", LockOptions.exclusive()));
+                DistributedLock.of(fixture.session(other)).acquireAsync("/ls/local/job", LockOptions.exclusive()));
         Session session = fixture.session(client);
         current = TRACE;
         Future<HeldLock> wanted = DistributedLock.of(session)
-                .acquire("/ls/local/job", LockOptions.exclusive().waitAtMost(Duration.ofMinutes(5)));
+                .acquireAsync("/ls/local/job", LockOptions.exclusive().waitAtMost(Duration.ofMinutes(5)));
         current = null;
         fixture.time.advanceMs(150_000);
         fixture.now(held.release());

@@ -21,6 +21,7 @@ import java.util.Optional;
  * most once: if the outcome is unknown, the client retries for up to a minute to find it out. Thread-safe. Futures complete as
  * {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class DistributedBarrier {
     private static final long NOT_SEEN = -1;
 
@@ -82,9 +83,19 @@ public final class DistributedBarrier {
         return RecipeNodes.read(client, name).map(Optional::isPresent);
     }
 
-    /** Waits until the barrier is open. Completes at once if it already is. */
-    public Waiting<Void> await() {
+    /** Begins a wait that ends when the barrier is open, or at once if it already is. To block, call {@link Waiting#await} on it. */
+    public Waiting<Void> whenOpen() {
         return Waiting.in(client, name, "the wait at " + name, new Open());
+    }
+
+    /**
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #whenOpen()}
+     */
+    @Deprecated
+    public Waiting<Void> await() {
+        return whenOpen();
     }
 
     /** Returns the name of the node. */

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a fixed number of programs start a round together and finish it together. {@link #enter} waits until enough programs
- * have entered, {@link Pass#leave} until all of them have left. After that the next round can start.
+ * Lets a fixed number of programs start a round together and finish it together. {@link #enterAsync} waits until enough programs
+ * have entered, {@link Pass#leaveAsync} until all of them have left. After that the next round can start.
  *
  * <p>Every waiting program holds a lock in {@code name/in}, so a program that dies while it waits does not count. One
  * transaction chooses the members of the round, and writes them to {@code name/round}. They proceed when each has seen that or has
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A paused member delays a round until its lease ends at the latest.
  */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;
 
@@ -56,11 +57,22 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Waits until enough programs have entered to start a round. A session can enter several times, and counts each time. The wait
-     * fails with {@code members-differ} if a program with another number of members has entered before.
+     * Enters, and begins a wait that ends when enough programs have entered to start a round. To block, call {@link Waiting#await} on it.
+     * A session can enter several times, and counts each time. The wait fails with {@code members-differ} if a program with another
+     * number of members has entered before.
      */
-    public Waiting<Pass> enter() {
+    public Waiting<Pass> enterAsync() {
         return Waiting.in(session, name, "entering " + name, new Entering());
+    }
+
+    /**
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #enterAsync()}
+     */
+    @Deprecated
+    public Waiting<Pass> enter() {
+        return enterAsync();
     }
 
     /** Returns the name of the directory. */
@@ -104,7 +116,7 @@ public final class DistributedDoubleBarrier {
         public Future<Boolean> look() {
             if (place == null) {
                 place = DistributedLock.of(session)
-                        .acquire(
+                        .acquireAsync(
                                 nodes.member(id),
                                 LockOptions.exclusive()
                                         .withNote(BarrierNodes.note(members))

@@ -28,6 +28,7 @@ import java.util.List;
  *
  * <p>Users need the rights to read and write in the directory, and one extra lock of their session's quota.
  */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class DistributedSemaphore {
     private static final int MAX_PERMITS = 1_000;
 
@@ -54,8 +55,18 @@ public final class DistributedSemaphore {
     }
 
     /** Acquires a permit, with the wait time in {@code options}. {@link PermitRequest#held} lists the failures. */
-    public Future<HeldLock> acquire(PermitOptions options) {
+    public Future<HeldLock> acquireAsync(PermitOptions options) {
         return request(options).held();
+    }
+
+    /**
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #acquireAsync(PermitOptions)}
+     */
+    @Deprecated
+    public Future<HeldLock> acquire(PermitOptions options) {
+        return acquireAsync(options);
     }
 
     /**
@@ -65,11 +76,21 @@ public final class DistributedSemaphore {
      * @return the permit; fails with {@link io.lockservice.client.LockHeldException}, which names the holders,
      *     if none is free
      */
-    public Future<HeldLock> tryAcquire(PermitOptions options) {
-        return acquire(options.waitAtMost(Duration.ZERO));
+    public Future<HeldLock> tryAcquireAsync(PermitOptions options) {
+        return acquireAsync(options.waitAtMost(Duration.ZERO));
     }
 
-    /** Same as {@link #acquire}, but the request can be cancelled. */
+    /**
+     * Only begins the call, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(PermitOptions)}
+     */
+    @Deprecated
+    public Future<HeldLock> tryAcquire(PermitOptions options) {
+        return tryAcquireAsync(options);
+    }
+
+    /** Same as {@link #acquireAsync}, but the request can be cancelled. */
     public PermitRequest request(PermitOptions options) {
         return new PermitRequest(session, name(), options).begun(this::withRealName);
     }

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A program's participation in one round of a {@link DistributedDoubleBarrier}. Not bound to a thread. */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class Pass {
     private final DistributedDoubleBarrier barrier;
     private final HeldLock place;
@@ -31,7 +32,7 @@ public final class Pass {
     }
 
     /**
-     * Runs {@code listener} on the client's event loop if the session ends before {@link #leave}, or somebody deletes this
+     * Runs {@code listener} on the client's event loop if the session ends before {@link #leaveAsync}, or somebody deletes this
      * member's node. The other members then continue without this program.
      */
     public void onLost(Consumer<LockServiceException> listener) {
@@ -39,14 +40,24 @@ public final class Pass {
     }
 
     /**
-     * Reports that this program has finished, and waits until all other members of the round have left or died. Cancelling the
-     * wait does not undo the leaving. Leaving twice is no error.
+     * Reports that this program has finished, and begins a wait that ends when all other members of the round have left or died. To
+     * block, call {@link Waiting#await} on it. Cancelling the wait does not undo the leaving. Leaving twice is no error.
      */
-    public synchronized Waiting<Void> leave() {
+    public synchronized Waiting<Void> leaveAsync() {
         if (leaving == null) {
             leaving = barrier.left(place, round);
         }
         return leaving;
+    }
+
+    /**
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #leaveAsync()}
+     */
+    @Deprecated
+    public Waiting<Void> leave() {
+        return leaveAsync();
     }
 
     @Override

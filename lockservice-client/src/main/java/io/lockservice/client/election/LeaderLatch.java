@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * candidate from its start until it is closed. When a leadership ends, it becomes a candidate again, at the end of the queue.
  *
  * <p>Each answer is about one {@link Leadership}, and depends only on its lock, the session's lease and the clock. An object
- * that {@link #await()} returned never leads again after its leadership has ended, even if this latch does. Thread-safe.
+ * that {@link #whenLeader()} returned never leads again after its leadership has ended, even if this latch does. Thread-safe.
  */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class LeaderLatch implements AutoCloseable {
     private final LockServiceClient client;
     private final Loop loop;
@@ -102,19 +103,43 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Waits until this program leads.
+     * Returns at once, with a future that completes when this program leads. To block, use {@link #awaitLeadership()}.
      *
      * @return the leadership. It may end at any time, so check {@link Leadership#isLeader()} before each use. Fails with
      *     {@link CancellationException} if the latch is closed
      */
-    public Future<Leadership> await() {
+    public Future<Leadership> whenLeader() {
         Future<Leadership> next = next(Promise.promise());
         // The leadership may have ended on the way to the caller's context.
-        return next.compose(given -> given.isLeader() ? Future.succeededFuture(given) : await());
+        return next.compose(given -> given.isLeader() ? Future.succeededFuture(given) : whenLeader());
     }
 
     /**
-     * Same as {@link #await()}, but blocks. Must not be called on an event loop.
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #awaitLeadership()} to block, or {@link #whenLeader()}
+     */
+    @Deprecated
+    public Future<Leadership> await() {
+        return whenLeader();
+    }
+
+    /**
+     * Blocks until this program leads, like Curator's {@code await()}. Must not be called on an event loop.
+     *
+     * @return the leadership. It may end at any time, so check {@link Leadership#isLeader()} before each use
+     * @throws CancellationException if the latch is closed
+     */
+    public Leadership awaitLeadership() throws InterruptedException {
+        Optional<Leadership> given;
+        do {
+            given = await(Duration.ofDays(1));
+        } while (given.isEmpty());
+        return given.get();
+    }
+
+    /**
+     * Same as {@link #awaitLeadership()}, but with a limit. Must not be called on an event loop.
      *
      * @param atMost how long to wait
      * @return empty if this program did not become leader in that time

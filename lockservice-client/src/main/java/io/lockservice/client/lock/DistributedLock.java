@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Futures complete as {@link io.lockservice.client.LockServiceClient} describes, and fail with
  * a {@link LockServiceException}.
  */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class DistributedLock {
     private static final Set<ProblemCode> GONE =
             Set.of(ProblemCode.NOT_HELD, ProblemCode.NO_SUCH_NODE, ProblemCode.SEQUENCER_INVALID);
@@ -54,7 +55,7 @@ public final class DistributedLock {
      *
      * @return the lock once it is held. Fails as {@link LockRequest#held()} does
      */
-    public Future<HeldLock> acquire(String name, LockOptions options) {
+    public Future<HeldLock> acquireAsync(String name, LockOptions options) {
         try {
             return request(name, options).held();
         } catch (LockServiceException e) {
@@ -63,18 +64,38 @@ public final class DistributedLock {
     }
 
     /**
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #acquireAsync(String, LockOptions)}
+     */
+    @Deprecated
+    public Future<HeldLock> acquire(String name, LockOptions options) {
+        return acquireAsync(name, options);
+    }
+
+    /**
      * Acquires the lock if it is free.
      *
      * @return the lock. Fails with {@link io.lockservice.client.LockHeldException}, which shows who holds it, if it is not free
      */
-    public Future<HeldLock> tryAcquire(String name, LockOptions options) {
-        return acquire(name, options.waitAtMost(Duration.ZERO));
+    public Future<HeldLock> tryAcquireAsync(String name, LockOptions options) {
+        return acquireAsync(name, options.waitAtMost(Duration.ZERO));
     }
 
     /**
-     * Same as {@link #acquire}, but the request can be cancelled.
+     * Only begins the call, and returns at once.
      *
-     * @throws LockServiceException {@code bad-name} or {@code wrong-cell}, which {@link #acquire} reports in its future
+     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(String, LockOptions)}
+     */
+    @Deprecated
+    public Future<HeldLock> tryAcquire(String name, LockOptions options) {
+        return tryAcquireAsync(name, options);
+    }
+
+    /**
+     * Same as {@link #acquireAsync}, but the request can be cancelled.
+     *
+     * @throws LockServiceException {@code bad-name} or {@code wrong-cell}, which {@link #acquireAsync} reports in its future
      */
     public LockRequest request(String name, LockOptions options) {
         String absolute = absolute(name);
@@ -96,7 +117,7 @@ public final class DistributedLock {
      * @return the locks once all are held. Fails as {@link LockRequest#held()} does, and with {@code lock-lost} if an earlier lock is
      *     lost during the wait. After a failure or a cancellation, the client releases what it had got
      */
-    public Pending<HeldLocks> acquireAll(Collection<String> names, LockOptions options) {
+    public Pending<HeldLocks> acquireAllAsync(Collection<String> names, LockOptions options) {
         try {
             return new MultiLockRequest(this, absolute(names), options).begin();
         } catch (LockServiceException e) {
@@ -105,11 +126,21 @@ public final class DistributedLock {
     }
 
     /**
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #acquireAllAsync(Collection, LockOptions)}
+     */
+    @Deprecated
+    public Pending<HeldLocks> acquireAll(Collection<String> names, LockOptions options) {
+        return acquireAllAsync(names, options);
+    }
+
+    /**
      * Acquires up to 128 exclusive locks in one revision if all are free, and else none. This is a transaction of {@link LockSteps}.
      *
      * @return the locks. Fails with {@link io.lockservice.client.LockHeldException} if one is not free
      */
-    public Pending<HeldLocks> tryAcquireAll(Collection<String> names) {
+    public Pending<HeldLocks> tryAcquireAllAsync(Collection<String> names) {
         Map<String, Step<HeldLock>> steps = new TreeMap<>();
         try {
             absolute(names).forEach(name -> steps.put(name, LockSteps.acquire(name)));
@@ -121,6 +152,16 @@ public final class DistributedLock {
             steps.forEach((name, step) -> held.put(name, result.get(step)));
             return new HeldLocks(this, held);
         });
+    }
+
+    /**
+     * Only begins the call, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAllAsync(Collection)}
+     */
+    @Deprecated
+    public Pending<HeldLocks> tryAcquireAll(Collection<String> names) {
+        return tryAcquireAllAsync(names);
     }
 
     /** Blocks for a lock. Unless {@code options} name an actor, the calling thread is the actor. */

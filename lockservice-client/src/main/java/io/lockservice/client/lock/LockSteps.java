@@ -21,7 +21,7 @@ import io.lockservice.client.txn.TransactionResult;
  * sure that the cell does not execute the transaction later. The other steps may have been executed.
  *
  * <p>Readers of one session share one grant. The cell does not see a step that only joins or leaves them, so that step works even if
- * an operator has just released the grant. A step cannot set a note, lock-delay or actor: use {@code acquireAll} for that.
+ * an operator has just released the grant. A step cannot set a note, lock-delay or actor: use {@code acquireAllAsync} for that.
  */
 public final class LockSteps {
     private LockSteps() {}

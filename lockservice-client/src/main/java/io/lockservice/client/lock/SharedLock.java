@@ -20,6 +20,7 @@ import io.vertx.core.Future;
  * and the wait has no limit. The readers' grant has the actor of the first, so the cell misses a deadlock of a later reader, and may
  * refuse a harmless wait of the first. A writer enters the cell's queue only when the readers of its own session have finished.
  */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class SharedLock {
     private final String name;
     private final View read;
@@ -72,8 +73,18 @@ public final class SharedLock {
          *
          * @return the lock once it is held. Fails as {@link LockRequest#held()} does
          */
+        public Future<HeldLock> acquireAsync() {
+            return acquireAsync(LockOptions.exclusive());
+        }
+
+        /**
+         * Only begins the wait, and returns at once.
+         *
+         * @deprecated the name looks as if it blocks; use {@link #acquireAsync()}
+         */
+        @Deprecated
         public Future<HeldLock> acquire() {
-            return acquire(LockOptions.exclusive());
+            return acquireAsync();
         }
 
         /**
@@ -81,8 +92,18 @@ public final class SharedLock {
          *
          * @return the lock once it is held. Fails as {@link LockRequest#held()} does
          */
+        public Future<HeldLock> acquireAsync(LockOptions options) {
+            return locks.acquireAsync(name, completed(options));
+        }
+
+        /**
+         * Only begins the wait, and returns at once.
+         *
+         * @deprecated the name looks as if it blocks; use {@link #acquireAsync(LockOptions)}
+         */
+        @Deprecated
         public Future<HeldLock> acquire(LockOptions options) {
-            return locks.acquire(name, completed(options));
+            return acquireAsync(options);
         }
 
         /**
@@ -91,19 +112,39 @@ public final class SharedLock {
          * @return the lock. Fails with {@link io.lockservice.client.LockHeldException}, which shows who holds it, if it is not
          *     free
          */
-        public Future<HeldLock> tryAcquire() {
-            return tryAcquire(LockOptions.exclusive());
-        }
-
-        /** Same as {@link #tryAcquire()}, with options. */
-        public Future<HeldLock> tryAcquire(LockOptions options) {
-            return locks.tryAcquire(name, completed(options));
+        public Future<HeldLock> tryAcquireAsync() {
+            return tryAcquireAsync(LockOptions.exclusive());
         }
 
         /**
-         * Same as {@link #acquire(LockOptions)}, but the request can be cancelled.
+         * Only begins the call, and returns at once.
          *
-         * @throws LockServiceException {@code bad-name} or {@code wrong-cell}, which {@link #acquire} reports in its future
+         * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync()}
+         */
+        @Deprecated
+        public Future<HeldLock> tryAcquire() {
+            return tryAcquireAsync();
+        }
+
+        /** Same as {@link #tryAcquireAsync()}, with options. */
+        public Future<HeldLock> tryAcquireAsync(LockOptions options) {
+            return locks.tryAcquireAsync(name, completed(options));
+        }
+
+        /**
+         * Only begins the call, and returns at once.
+         *
+         * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(LockOptions)}
+         */
+        @Deprecated
+        public Future<HeldLock> tryAcquire(LockOptions options) {
+            return tryAcquireAsync(options);
+        }
+
+        /**
+         * Same as {@link #acquireAsync(LockOptions)}, but the request can be cancelled.
+         *
+         * @throws LockServiceException {@code bad-name} or {@code wrong-cell}, which {@link #acquireAsync} reports in its future
          */
         public LockRequest request(LockOptions options) {
             return locks.request(name, completed(options));

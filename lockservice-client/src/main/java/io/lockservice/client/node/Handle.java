@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>After a call has failed because the session has ended, all later calls fail too. So the calls that were not executed are
  * always the last ones.
  */
+@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
 public final class Handle {
     private final Nodes nodes;
     private final Session session;
@@ -155,7 +156,7 @@ public final class Handle {
      * <p>If this handle already has the lock in this mode, the result is the same hold. While the session is in jeopardy, the
      * call first waits until it is known whether the handle still has the lock, but no longer than {@code lock} allows.
      */
-    public Pending<HeldLock> acquire(LockOptions lock) {
+    public Pending<HeldLock> acquireAsync(LockOptions lock) {
         return call(() -> {
             HeldLock before = held;
             if (before == null || before.isOver() || before.mode() != lock.mode()) {
@@ -166,6 +167,16 @@ public final class Handle {
         });
     }
 
+    /**
+     * Only begins the wait, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #acquireAsync(LockOptions)}
+     */
+    @Deprecated
+    public Pending<HeldLock> acquire(LockOptions lock) {
+        return acquireAsync(lock);
+    }
+
     private Pending<HeldLock> request(LockOptions lock) {
         Operation put = fenced(LockApi.acquireLock(name())).operation();
         LockRequest request = DistributedLock.of(session).request(name(), lock, put);
@@ -173,8 +184,18 @@ public final class Handle {
     }
 
     /** Acquires the lock if it is free. Fails with {@link io.lockservice.client.LockHeldException} if it is not. */
+    public Pending<HeldLock> tryAcquireAsync(LockOptions lock) {
+        return acquireAsync(lock.waitAtMost(Duration.ZERO));
+    }
+
+    /**
+     * Only begins the call, and returns at once.
+     *
+     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(LockOptions)}
+     */
+    @Deprecated
     public Pending<HeldLock> tryAcquire(LockOptions lock) {
-        return acquire(lock.waitAtMost(Duration.ZERO));
+        return tryAcquireAsync(lock);
     }
 
     /** Releases the lock that was acquired through this handle. Fails with {@code not-held} if there is none. */

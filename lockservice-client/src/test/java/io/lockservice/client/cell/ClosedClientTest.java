@@ -40,7 +40,7 @@ class ClosedClientTest extends CellTest {
     void objectsOfAClosedClientCanStillBeClosedAndRead() throws Exception {
         LockServiceClient client = client();
         Session session = TestCell.await(client.openSession(SessionOptions.named("app")));
-        HeldLock lock = TestCell.await(DistributedLock.of(session).acquire(NAME, LockOptions.exclusive()));
+        HeldLock lock = TestCell.await(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
         LeaderLatch latch = LeaderLatch.of(client, "/ls/local/app/leader", ElectionOptions.named("app"));
         latch.start();
         latch.await(Duration.ofSeconds(60));
@@ -94,7 +94,7 @@ class ClosedClientTest extends CellTest {
         List<Future<?>> calls = List.of(
                 client.openSession(SessionOptions.named("app")),
                 client.execute(Operation.get("/v1/cell")),
-                DistributedLock.of(session).acquire(NAME, LockOptions.exclusive()));
+                DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
         for (Future<?> call : calls) {
             assertEquals(
                     "this client is closed",
@@ -108,11 +108,11 @@ class ClosedClientTest extends CellTest {
     void anEarlierInterruptDoesNotEndTheWaitForTheCell() {
         LockServiceClient client = client();
         Session session = TestCell.await(client.openSession(SessionOptions.named("app")));
-        TestCell.await(DistributedLock.of(session).acquire(NAME, LockOptions.exclusive()));
+        TestCell.await(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
         Thread.currentThread().interrupt();
         client.close();
         assertTrue(Thread.interrupted(), "it is for the caller");
-        TestCell.await(DistributedLock.of(session(12_000)).tryAcquire(NAME, LockOptions.exclusive()));
+        TestCell.await(DistributedLock.of(session(12_000)).tryAcquireAsync(NAME, LockOptions.exclusive()));
     }
 
     @Test

@@ -47,14 +47,14 @@ final class ClosingTest extends CellTest {
         DistributedLock others = DistributedLock.of(session(60_000));
         Session session = session(60_000);
         Callable<Boolean> lockIsFree = () -> {
-            others.tryAcquire(NAME, EXCLUSIVE).await().close();
+            others.tryAcquireAsync(NAME, EXCLUSIVE).await().close();
             return true;
         };
 
-        DistributedLock.of(session).acquire(NAME, EXCLUSIVE).await().close();
+        DistributedLock.of(session).acquireAsync(NAME, EXCLUSIVE).await().close();
         assertTrue(lockIsFree.call());
 
-        DistributedLock.of(session).acquire(NAME, EXCLUSIVE).await();
+        DistributedLock.of(session).acquireAsync(NAME, EXCLUSIVE).await();
         assertTrue(session.close().succeeded());
         assertTrue(lockIsFree.call());
 
@@ -86,14 +86,14 @@ final class ClosingTest extends CellTest {
         Vertx vertx = Vertx.vertx();
         try {
             DistributedLock locks = DistributedLock.of(session(60_000));
-            HeldLock first = locks.acquire(NAME, EXCLUSIVE).await();
+            HeldLock first = locks.acquireAsync(NAME, EXCLUSIVE).await();
             Promise<HeldLock> next = Promise.promise();
             CompletableFuture<Void> free = new CompletableFuture<>();
             // While the client's loop stands, nothing can be released.
             first.session().client().loop().execute(free::join);
             vertx.runOnContext(ignored -> {
                 first.close();
-                locks.tryAcquire(NAME, EXCLUSIVE).onComplete(next);
+                locks.tryAcquireAsync(NAME, EXCLUSIVE).onComplete(next);
                 free.complete(null);
             });
             HeldLock second = TestCell.await(next.future().timeout(9, TimeUnit.SECONDS));
@@ -101,7 +101,7 @@ final class ClosingTest extends CellTest {
             DistributedLock others = DistributedLock.of(session(60_000));
             Future<HeldLock> third = vertx.executeBlocking(() -> {
                         second.close();
-                        return others.tryAcquire(NAME, EXCLUSIVE);
+                        return others.tryAcquireAsync(NAME, EXCLUSIVE);
                     })
                     .compose(tried -> tried);
             assertTrue(TestCell.await(third).isHeld());
@@ -113,7 +113,7 @@ final class ClosingTest extends CellTest {
     @Test
     void theCellHasEndedASessionBeforeItsListenersRun() {
         Session session = session(60_000);
-        DistributedLock.of(session).acquire(NAME, EXCLUSIVE).await();
+        DistributedLock.of(session).acquireAsync(NAME, EXCLUSIVE).await();
         CompletableFuture<Void> hang = new CompletableFuture<>();
         session.addListener(new SessionListener() {
             @Override
@@ -126,7 +126,7 @@ final class ClosingTest extends CellTest {
                 .loop()
                 .execute(() -> session.execute(Operation.get("/v1/cell")).onSuccess(ignored -> session.close()));
         try {
-            Future<HeldLock> next = DistributedLock.of(session(60_000)).acquire(NAME, EXCLUSIVE);
+            Future<HeldLock> next = DistributedLock.of(session(60_000)).acquireAsync(NAME, EXCLUSIVE);
             assertTrue(TestCell.await(next.timeout(30, TimeUnit.SECONDS)).isHeld());
         } finally {
             hang.complete(null);
@@ -157,8 +157,9 @@ final class ClosingTest extends CellTest {
 
     @Test
     void endingTheFutureOfTheJdkEndsTheRequest() {
-        HeldLock theirs =
-                DistributedLock.of(session(60_000)).acquire(NAME, EXCLUSIVE).await();
+        HeldLock theirs = DistributedLock.of(session(60_000))
+                .acquireAsync(NAME, EXCLUSIVE)
+                .await();
         DistributedLock locks = DistributedLock.of(session(60_000));
         LockRequest cancelled = locks.request(NAME, EXCLUSIVE);
         awaitWaiters(NAME, 1);

@@ -30,7 +30,7 @@ class EmbeddedCellTest extends CellTest {
         DistributedLock locks = DistributedLock.of(session(12_000));
         long last = 0;
         for (int i = 0; i < 20; i++) {
-            HeldLock lock = TestCell.await(locks.acquire("/ls/local/locks/n" + i % 3, EXCLUSIVE));
+            HeldLock lock = TestCell.await(locks.acquireAsync("/ls/local/locks/n" + i % 3, EXCLUSIVE));
             assertTrue(lock.isHeld());
             assertTrue(TestCell.await(lock.check()));
             assertTrue(lock.token() > last);
@@ -44,15 +44,15 @@ class EmbeddedCellTest extends CellTest {
     void aWaiterIsServedWhenTheHolderReleasesAndSeesWhoHoldsMeanwhile() {
         DistributedLock one = DistributedLock.of(session(12_000));
         DistributedLock two = DistributedLock.of(session(12_000));
-        HeldLock held = TestCell.await(one.acquire("/ls/test/x", EXCLUSIVE.withNote("backup, host a")));
+        HeldLock held = TestCell.await(one.acquireAsync("/ls/test/x", EXCLUSIVE.withNote("backup, host a")));
         AssertionError refused =
-                assertThrows(AssertionError.class, () -> TestCell.await(two.tryAcquire("/ls/local/x", EXCLUSIVE)));
+                assertThrows(AssertionError.class, () -> TestCell.await(two.tryAcquireAsync("/ls/local/x", EXCLUSIVE)));
         Throwable root =
                 refused.getCause() == null ? refused : refused.getCause().getCause();
         assertEquals(
                 "backup, host a",
                 assertInstanceOf(LockHeldException.class, root).holders().get(0).note());
-        Future<HeldLock> waiting = two.acquire("/ls/local/x", EXCLUSIVE);
+        Future<HeldLock> waiting = two.acquireAsync("/ls/local/x", EXCLUSIVE);
         TestCell.await(held.release());
         assertTrue(TestCell.await(waiting).token() > held.token());
     }
@@ -61,10 +61,10 @@ class EmbeddedCellTest extends CellTest {
     void aWaitSurvivesTheLeadersStop() {
         DistributedLock one = DistributedLock.of(session(12_000));
         DistributedLock two = DistributedLock.of(session(12_000));
-        HeldLock held = TestCell.await(one.acquire("/ls/local/x", EXCLUSIVE));
-        Future<HeldLock> waiting = two.acquire("/ls/local/x", EXCLUSIVE);
+        HeldLock held = TestCell.await(one.acquireAsync("/ls/local/x", EXCLUSIVE));
+        Future<HeldLock> waiting = two.acquireAsync("/ls/local/x", EXCLUSIVE);
         cell.stop(leader());
-        assertTrue(TestCell.await(DistributedLock.of(session(12_000)).acquire("/ls/local/y", EXCLUSIVE))
+        assertTrue(TestCell.await(DistributedLock.of(session(12_000)).acquireAsync("/ls/local/y", EXCLUSIVE))
                 .isHeld());
         assertTrue(held.isHeld());
         assertFalse(waiting.isComplete());

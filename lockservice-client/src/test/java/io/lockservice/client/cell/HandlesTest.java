@@ -83,7 +83,7 @@ class HandlesTest extends CellTest {
         done(Nodes.of(session).setContents(NAME, bytes("1")));
         Handle reading = done(Handle.open(session, NAME, OpenOptions.reading()));
         assertEquals("permission-denied", refusal(reading.setContents(bytes("2"))));
-        assertEquals("permission-denied", refusal(reading.tryAcquire(LockOptions.exclusive())));
+        assertEquals("permission-denied", refusal(reading.tryAcquireAsync(LockOptions.exclusive())));
         assertEquals("permission-denied", refusal(reading.setAcl(new Acl(null, "none", null, 0))));
         Handle writing = done(Handle.open(session, NAME, OpenOptions.forModes(HandleMode.WRITE)));
         assertEquals("permission-denied", refusal(writing.getStat()));
@@ -104,7 +104,7 @@ class HandlesTest extends CellTest {
         done(Nodes.of(session).setContents(NAME, bytes("2")));
         assertEquals("no-such-node", refusal(handle.getContentsAndStat()));
         assertEquals("no-such-node", refusal(handle.setContents(bytes("3"))));
-        assertEquals("no-such-node", refusal(handle.acquire(LockOptions.exclusive())));
+        assertEquals("no-such-node", refusal(handle.acquireAsync(LockOptions.exclusive())));
         TestCell.await(handle.close());
         assertEquals("handle-closed", refusal(handle.getStat()));
     }
@@ -138,11 +138,11 @@ class HandlesTest extends CellTest {
         Handle b = done(Handle.open(two, NAME, ALL));
         // The locks by name of the same session must not take the handle's for a stray one.
         DistributedLock.of(two);
-        HeldLock held = done(a.acquire(LockOptions.exclusive()));
+        HeldLock held = done(a.acquireAsync(LockOptions.exclusive()));
         String sequencer = done(a.getSequencer());
         assertTrue(done(b.checkSequencer(sequencer)));
-        assertEquals("lock-held", refusal(b.tryAcquire(LockOptions.exclusive())));
-        Pending<HeldLock> waiting = b.acquire(LockOptions.exclusive());
+        assertEquals("lock-held", refusal(b.tryAcquireAsync(LockOptions.exclusive())));
+        Pending<HeldLock> waiting = b.acquireAsync(LockOptions.exclusive());
         a.setSequencer(sequencer);
         done(a.setContents(bytes("fenced")));
         done(a.release());
@@ -201,6 +201,6 @@ class HandlesTest extends CellTest {
         assertEquals("generation-mismatch", refusal(handle.setAcl(before, before.aclGeneration())));
         // Permission was looked at when it was opened.
         done(handle.setContents(bytes("2")));
-        assertTrue(done(handle.acquire(LockOptions.exclusive())).isHeld());
+        assertTrue(done(handle.acquireAsync(LockOptions.exclusive())).isHeld());
     }
 }

@@ -185,7 +185,7 @@ class CellCommandsTest extends CommandTest {
         try (LockServiceClient client = LockServiceClient.connect(cell.urls())) {
             Session session = TestCell.await(client.openSession(SessionOptions.named("nightly")));
             HeldLock lock = TestCell.await(DistributedLock.of(session)
-                    .acquire("/ls/local/job", LockOptions.exclusive().withNote("on host a")));
+                    .acquireAsync("/ls/local/job", LockOptions.exclusive().withNote("on host a")));
             String locks = run("locks").done().out();
             assertTrue(locks.contains("/ls/test/job  exclusive  " + lock.token()), locks);
             assertTrue(locks.contains("nightly  on host a"), locks);

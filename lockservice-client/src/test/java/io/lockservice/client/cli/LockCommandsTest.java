@@ -79,13 +79,13 @@ class LockCommandsTest extends CommandTest {
         Path got = directory.resolve("got");
         String script = "echo $LOCKSERVICE_LOCK $LOCKSERVICE_TOKEN >> " + got + "; exec sleep 600";
         DistributedSemaphore java = DistributedSemaphore.of(session(12_000), NAME, 2);
-        HeldLock first = TestCell.await(java.acquire(PermitOptions.defaults()));
+        HeldLock first = TestCell.await(java.acquireAsync(PermitOptions.defaults()));
         run("lock", "--permits", "3", "-E", "75", NAME + "/", "--", "true").failed(1, "has 2 permits, not 3");
 
         try (Running second = start("lock", "--permits", "2", NAME, "--", "sh", "-c", script)) {
             String[] permit = second.awaitLines(got, 1).get(0).split(" ", -1);
             assertTrue(permit[0].contains("/job/slots/") && Long.parseLong(permit[1]) > first.token(), permit[0]);
-            TestCell.failure(LockHeldException.class, java.tryAcquire(PermitOptions.defaults()));
+            TestCell.failure(LockHeldException.class, java.tryAcquireAsync(PermitOptions.defaults()));
             run("lock", "--permits", "2", "--wait", "0", "-E", "75", NAME, "--", "true")
                     .failed(75, "held by");
 
@@ -147,7 +147,7 @@ class LockCommandsTest extends CommandTest {
         try (Running elect = start("elect", NAME, "--", "sh", "-c", "sleep 600 & echo $! >> " + pids)) {
             List<String> left = elect.awaitLines(pids, 2);
             assertEquals(left, Running.alive(left));
-            var next = DistributedLock.of(session(12_000)).acquire(NAME, LockOptions.exclusive());
+            var next = DistributedLock.of(session(12_000)).acquireAsync(NAME, LockOptions.exclusive());
             awaitWaiters(NAME, 1);
             run("release", "--force", NAME).done();
             TestCell.await(next);
@@ -187,7 +187,7 @@ class LockCommandsTest extends CommandTest {
     }
 
     private static HeldLock held(Session session, LockOptions how) {
-        return TestCell.await(DistributedLock.of(session).acquire(NAME, how));
+        return TestCell.await(DistributedLock.of(session).acquireAsync(NAME, how));
     }
 
     private Running start(String... arguments) {

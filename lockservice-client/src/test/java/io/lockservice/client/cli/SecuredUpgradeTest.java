@@ -61,8 +61,8 @@ class SecuredUpgradeTest {
             run("status").done();
             Session session =
                     TestCell.await(web.openSession(SessionOptions.named("web").withLeaseMs(PATIENCE_MS)));
-            HeldLock held =
-                    TestCell.await(DistributedLock.of(session).acquire("/ls/local/primary", LockOptions.exclusive()));
+            HeldLock held = TestCell.await(
+                    DistributedLock.of(session).acquireAsync("/ls/local/primary", LockOptions.exclusive()));
             Writer work = new Writer(session::execute, "/ls/local/a/state", held.sequencer());
             Writer aclFile = new Writer(api::execute, "/ls/local/acl/b", "");
             anEarlierCellSaysWhatItCannotDo();

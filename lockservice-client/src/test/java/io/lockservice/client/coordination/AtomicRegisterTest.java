@@ -80,7 +80,7 @@ class AtomicRegisterTest extends CellTest {
     @Test
     void aFormerLockHolderCannotWrite() {
         DistributedLock locks = DistributedLock.of(session(12_000));
-        HeldLock lock = TestCell.await(locks.acquire("/ls/local/app/lock", LockOptions.exclusive()));
+        HeldLock lock = TestCell.await(locks.acquireAsync("/ls/local/app/lock", LockOptions.exclusive()));
         AtomicRegister fenced = AtomicRegister.of(client(), NAME).fencedBy(lock);
         TestCell.await(fenced.set("held"));
         AtomicCounter counter = AtomicCounter.of(client(), NAME + "-count").fencedBy(lock);
@@ -98,7 +98,7 @@ class AtomicRegisterTest extends CellTest {
     @Test
     void aValueInTheFileOfALockSurvivesTheRelease() {
         String name = "/ls/local/app/document";
-        HeldLock lock = TestCell.await(DistributedLock.of(session(12_000)).acquire(name, LockOptions.exclusive()));
+        HeldLock lock = TestCell.await(DistributedLock.of(session(12_000)).acquireAsync(name, LockOptions.exclusive()));
         TestCell.await(AtomicRegister.of(client(), name).fencedBy(lock).set("kept"));
         TestCell.await(lock.release());
         assertEquals(
@@ -107,8 +107,9 @@ class AtomicRegisterTest extends CellTest {
                         .orElseThrow()
                         .text());
         String unwritten = "/ls/local/app/unwritten";
-        TestCell.await(TestCell.await(DistributedLock.of(session(12_000)).acquire(unwritten, LockOptions.exclusive()))
-                .release());
+        TestCell.await(
+                TestCell.await(DistributedLock.of(session(12_000)).acquireAsync(unwritten, LockOptions.exclusive()))
+                        .release());
         assertEquals(
                 Optional.empty(),
                 TestCell.await(AtomicRegister.of(client(), unwritten).get()));

@@ -78,30 +78,36 @@ class BarrierPromisesTest {
     @Test
     void anotherNumberOfMembersIsRefusedWhileSomebodyWaitsAndDuringTheRound(Session session) {
         DistributedDoubleBarrier two = DistributedDoubleBarrier.of(session, name, 2);
-        Waiting<Pass> first = two.enter();
+        Waiting<Pass> first = two.enterAsync();
         awaitState(session, state -> state.present().size() == 1);
         assertEquals(
                 "members-differ",
-                refusal(DistributedDoubleBarrier.of(session, name, 1).enter().future()));
-        Pass second = await(two.enter().future());
+                refusal(DistributedDoubleBarrier.of(session, name, 1)
+                        .enterAsync()
+                        .future()));
+        Pass second = await(two.enterAsync().future());
         assertEquals(
                 "members-differ",
-                refusal(DistributedDoubleBarrier.of(session, name, 3).enter().future()));
-        await(Future.all(await(first.future()).leave().future(), second.leave().future()));
+                refusal(DistributedDoubleBarrier.of(session, name, 3)
+                        .enterAsync()
+                        .future()));
+        await(Future.all(
+                await(first.future()).leaveAsync().future(), second.leaveAsync().future()));
         awaitState(session, state -> state.present().isEmpty());
-        assertTrue(await(DistributedDoubleBarrier.of(session, name, 1).enter().future())
-                .isIn());
+        assertTrue(
+                await(DistributedDoubleBarrier.of(session, name, 1).enterAsync().future())
+                        .isIn());
     }
 
     @Test
     void nobodyProceedsBeforeASlowMemberKnowsOfTheRound(LockServiceCell cell, Session session) {
         Session slow = cell.session(cell.client(), SessionOptions.named("slow").withLeaseMs(120_000));
-        Waiting<Pass> late = DistributedDoubleBarrier.of(slow, name, 2).enter();
+        Waiting<Pass> late = DistributedDoubleBarrier.of(slow, name, 2).enterAsync();
         awaitState(session, state -> state.present().size() == 1);
         cell.pause(slow.client(), Duration.ofMinutes(1));
         Session hasty = cell.session("hasty");
         Future<Long> round = DistributedDoubleBarrier.of(hasty, name, 2)
-                .enter()
+                .enterAsync()
                 .future()
                 .compose(pass -> hasty.shutdown().map(pass.round()));
         awaitState(session, state -> state.round() != null);
@@ -113,11 +119,12 @@ class BarrierPromisesTest {
     void aPausedMemberKnowsThatItsRoundIsOverBeforeOthersContinue(LockServiceCell cell, Session session) {
         Session mortal =
                 cell.session(cell.client(), SessionOptions.named("mortal").withLeaseMs(2_000));
-        Waiting<Pass> entering = DistributedDoubleBarrier.of(mortal, name, 2).enter();
-        Pass other = await(DistributedDoubleBarrier.of(session, name, 2).enter().future());
+        Waiting<Pass> entering = DistributedDoubleBarrier.of(mortal, name, 2).enterAsync();
+        Pass other =
+                await(DistributedDoubleBarrier.of(session, name, 2).enterAsync().future());
         Pass pass = await(entering.future());
         cell.pause(mortal.client(), Duration.ofMinutes(1));
-        Future<Boolean> overlaps = other.leave().future().map(left -> pass.isIn());
+        Future<Boolean> overlaps = other.leaveAsync().future().map(left -> pass.isIn());
         assertFalse(await(overlaps));
     }
 }

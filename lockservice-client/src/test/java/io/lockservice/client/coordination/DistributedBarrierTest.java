@@ -49,11 +49,11 @@ class DistributedBarrierTest extends CellTest {
     @Test
     void aBarrierBlocksUntilItIsRemoved() {
         DistributedBarrier mine = gate();
-        TestCell.await(mine.await().future());
+        TestCell.await(mine.whenOpen().future());
         assertTrue(TestCell.await(mine.set()));
         assertFalse(TestCell.await(gate().set()), "it was closed");
         assertTrue(TestCell.await(gate().isSet()));
-        Waiting<Void> waiting = gate().await();
+        Waiting<Void> waiting = gate().whenOpen();
         assertFalse(waiting.future().isComplete());
         cell.stop(leader());
         TestCell.await(mine.remove());
@@ -77,7 +77,7 @@ class DistributedBarrierTest extends CellTest {
                     looked.countDown();
                 }
             });
-            waiting.add(DistributedBarrier.of(client, NAME).await());
+            waiting.add(DistributedBarrier.of(client, NAME).whenOpen());
         }
         for (CountDownLatch looked : allLooked) {
             assertTrue(looked.await(60, TimeUnit.SECONDS));
@@ -95,8 +95,8 @@ class DistributedBarrierTest extends CellTest {
         Session mortal = mortalSession(process);
         DistributedBarrier gate = gate();
         TestCell.await(gate.setFor(mortal));
-        Waiting<Void> cancelled = gate.await();
-        Waiting<Void> waiting = gate.await();
+        Waiting<Void> cancelled = gate.whenOpen();
+        Waiting<Void> waiting = gate.whenOpen();
         TestCell.await(cancelled.cancel());
         TestCell.failure(CancellationException.class, cancelled.future());
         TestCell.await(process.close());
@@ -108,22 +108,22 @@ class DistributedBarrierTest extends CellTest {
         List<DistributedDoubleBarrier> programs = List.of(barrier(3), barrier(3), barrier(3));
         long last = 0;
         for (int round = 0; round < 3; round++) {
-            Waiting<Pass> first = programs.get(0).enter();
-            Waiting<Pass> second = programs.get(1).enter();
+            Waiting<Pass> first = programs.get(0).enterAsync();
+            Waiting<Pass> second = programs.get(1).enterAsync();
             awaitChildren(NAME + "/in", 2);
             assertFalse(first.future().isComplete() || second.future().isComplete());
-            Pass third = TestCell.await(programs.get(2).enter().future());
+            Pass third = TestCell.await(programs.get(2).enterAsync().future());
             Pass one = TestCell.await(first.future());
             Pass two = TestCell.await(second.future());
             assertEquals(third.round(), one.round());
             assertEquals(third.round(), two.round());
             assertTrue(one.round() > last && one.isIn());
             last = one.round();
-            Waiting<Void> leaving = one.leave();
+            Waiting<Void> leaving = one.leaveAsync();
             assertFalse(one.isIn());
-            TestCell.await(two.leave().cancel());
+            TestCell.await(two.leaveAsync().cancel());
             assertFalse(leaving.future().isComplete());
-            TestCell.await(third.leave().future());
+            TestCell.await(third.leaveAsync().future());
             TestCell.await(leaving.future());
         }
     }
@@ -131,14 +131,14 @@ class DistributedBarrierTest extends CellTest {
     @Test
     void aMemberThatDiesWhileItWaitsDoesNotCount() {
         Vertx process = Vertx.vertx();
-        DistributedDoubleBarrier.of(mortalSession(process), NAME, 2).enter();
+        DistributedDoubleBarrier.of(mortalSession(process), NAME, 2).enterAsync();
         awaitChildren(NAME + "/in", 1);
         TestCell.await(process.close());
         awaitChildren(NAME + "/in", 0);
-        Waiting<Pass> alone = barrier(2).enter();
+        Waiting<Pass> alone = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 1);
         cell.stop(leader());
-        Pass other = TestCell.await(barrier(2).enter().future());
+        Pass other = TestCell.await(barrier(2).enterAsync().future());
         assertEquals(other.round(), TestCell.await(alone.future()).round());
     }
 
@@ -146,34 +146,34 @@ class DistributedBarrierTest extends CellTest {
     void leavingDoesNotWaitForDeadMembers() throws Exception {
         Vertx process = Vertx.vertx();
         Waiting<Pass> mortal =
-                DistributedDoubleBarrier.of(mortalSession(process), NAME, 2).enter();
-        Pass mine = TestCell.await(barrier(2).enter().future());
+                DistributedDoubleBarrier.of(mortalSession(process), NAME, 2).enterAsync();
+        Pass mine = TestCell.await(barrier(2).enterAsync().future());
         TestCell.await(mortal.future());
         TestCell.await(process.close());
-        TestCell.await(mine.leave().future());
-        Waiting<Pass> next = barrier(2).enter();
-        Pass other = TestCell.await(barrier(2).enter().future());
+        TestCell.await(mine.leaveAsync().future());
+        Waiting<Pass> next = barrier(2).enterAsync();
+        Pass other = TestCell.await(barrier(2).enterAsync().future());
         assertTrue(other.round() > mine.round());
         assertEquals(other.round(), TestCell.await(next.future()).round());
     }
 
     @Test
     void aCancelledMemberDoesNotCountAndAnExtraOneWaitsForTheNextRound() {
-        Waiting<Pass> cancelled = barrier(2).enter();
+        Waiting<Pass> cancelled = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 1);
         TestCell.await(cancelled.cancel());
         TestCell.failure(CancellationException.class, cancelled.future());
         awaitChildren(NAME + "/in", 0);
-        Waiting<Pass> first = barrier(2).enter();
+        Waiting<Pass> first = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 1);
-        Pass second = TestCell.await(barrier(2).enter().future());
-        Waiting<Pass> third = barrier(2).enter();
+        Pass second = TestCell.await(barrier(2).enterAsync().future());
+        Waiting<Pass> third = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 3);
-        Waiting<Pass> fourth = barrier(2).enter();
+        Waiting<Pass> fourth = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 4);
         assertFalse(third.future().isComplete() || fourth.future().isComplete());
-        TestCell.await(first.future()).leave();
-        second.leave();
+        TestCell.await(first.future()).leaveAsync();
+        second.leaveAsync();
         long next = TestCell.await(third.future()).round();
         assertTrue(next > second.round());
         assertEquals(next, TestCell.await(fourth.future()).round());
@@ -182,17 +182,17 @@ class DistributedBarrierTest extends CellTest {
     @Test
     void aSessionThatEndsEndsTheWaitAndTheRound() throws Exception {
         Session ending = session(12_000);
-        Waiting<Pass> mine = DistributedDoubleBarrier.of(ending, NAME, 2).enter();
-        Pass other = TestCell.await(barrier(2).enter().future());
+        Waiting<Pass> mine = DistributedDoubleBarrier.of(ending, NAME, 2).enterAsync();
+        Pass other = TestCell.await(barrier(2).enterAsync().future());
         CountDownLatch lost = new CountDownLatch(1);
         TestCell.await(mine.future()).onLost(reason -> lost.countDown());
-        Waiting<Pass> next = DistributedDoubleBarrier.of(ending, NAME, 2).enter();
+        Waiting<Pass> next = DistributedDoubleBarrier.of(ending, NAME, 2).enterAsync();
         TestCell.await(ending.close());
         assertTrue(lost.await(60, TimeUnit.SECONDS));
         assertEquals(
                 "session-closed",
                 TestCell.failure(LockServiceException.class, next.future()).code());
-        TestCell.await(other.leave().future());
+        TestCell.await(other.leaveAsync().future());
         assertThrows(IllegalArgumentException.class, () -> barrier(101));
     }
 }

@@ -44,40 +44,40 @@ class DistributedSemaphoreTest extends CellTest {
     void allPermitsCanBeHeldAndTheNextRequestWaits() throws Exception {
         DistributedSemaphore one = semaphore(2);
         DistributedSemaphore two = semaphore(2);
-        HeldLock first = TestCell.await(one.acquire(WAITING.withNote("first")));
-        HeldLock second = TestCell.await(one.acquire(WAITING));
+        HeldLock first = TestCell.await(one.acquireAsync(WAITING.withNote("first")));
+        HeldLock second = TestCell.await(one.acquireAsync(WAITING));
         assertTrue(first.isHeld() && second.isHeld() && first.token() < second.token());
         assertEquals(0, TestCell.await(two.availablePermits()));
-        LockHeldException refused = TestCell.failure(LockHeldException.class, two.tryAcquire(WAITING));
+        LockHeldException refused = TestCell.failure(LockHeldException.class, two.tryAcquireAsync(WAITING));
         // A request picks any free slot, so the holders have no order.
         assertEquals(
                 List.of("", "first"),
                 refused.holders().stream().map(Reply.Holder::note).sorted().toList());
-        TestCell.failure(LockHeldException.class, two.acquire(WAITING.waitAtMost(Duration.ofMillis(300))));
-        Future<HeldLock> waiting = two.acquire(WAITING);
+        TestCell.failure(LockHeldException.class, two.acquireAsync(WAITING.waitAtMost(Duration.ofMillis(300))));
+        Future<HeldLock> waiting = two.acquireAsync(WAITING);
         TestCell.await(second.release());
         HeldLock third = TestCell.await(waiting);
         assertTrue(third.token() > second.token());
         assertTrue(TestCell.await(third.check()));
         TestCell.await(third.release());
-        TestCell.await(two.tryAcquire(WAITING));
+        TestCell.await(two.tryAcquireAsync(WAITING));
     }
 
     @Test
     void anotherNumberOfPermitsIsAnError() throws Exception {
-        TestCell.await(semaphore(2).acquire(WAITING));
+        TestCell.await(semaphore(2).acquireAsync(WAITING));
         LockServiceException refused =
-                TestCell.failure(LockServiceException.class, semaphore(3).acquire(WAITING));
+                TestCell.failure(LockServiceException.class, semaphore(3).acquireAsync(WAITING));
         assertEquals("permits-differ", refused.code());
         assertThrows(IllegalArgumentException.class, () -> semaphore(0));
     }
 
     @Test
     void permitsAreGrantedInTheOrderOfTheRequests() throws Exception {
-        HeldLock only = TestCell.await(semaphore(1).acquire(WAITING));
+        HeldLock only = TestCell.await(semaphore(1).acquireAsync(WAITING));
         List<Future<HeldLock>> waiting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            waiting.add(semaphore(1).acquire(WAITING));
+            waiting.add(semaphore(1).acquireAsync(WAITING));
             awaitWaiters(NAME + "/queue", i);
         }
         long last = only.token();
@@ -95,8 +95,8 @@ class DistributedSemaphoreTest extends CellTest {
         Vertx process = Vertx.vertx();
         Session mortal = mortalSession(process);
         HeldLock permit =
-                TestCell.await(DistributedSemaphore.of(mortal, NAME, 1).acquire(WAITING));
-        Future<HeldLock> heir = semaphore(1).acquire(WAITING);
+                TestCell.await(DistributedSemaphore.of(mortal, NAME, 1).acquireAsync(WAITING));
+        Future<HeldLock> heir = semaphore(1).acquireAsync(WAITING);
         awaitWaiters(NAME + "/queue", 0);
         TestCell.await(process.close());
         assertTrue(TestCell.await(heir).token() > permit.token());
@@ -109,10 +109,10 @@ class DistributedSemaphoreTest extends CellTest {
         Session mortal =
                 cell.kit().session(paused, SessionOptions.named("paused").withLeaseMs(2_000));
         HeldLock permit =
-                TestCell.await(DistributedSemaphore.of(mortal, NAME, 1).acquire(WAITING));
+                TestCell.await(DistributedSemaphore.of(mortal, NAME, 1).acquireAsync(WAITING));
         CompletableFuture<LockServiceException> told = new CompletableFuture<>();
         permit.onLost(told::complete);
-        Future<Boolean> overlaps = semaphore(1).acquire(WAITING).map(heir -> permit.isHeld());
+        Future<Boolean> overlaps = semaphore(1).acquireAsync(WAITING).map(heir -> permit.isHeld());
         cell.kit().pause(paused, Duration.ofMinutes(1));
         assertFalse(TestCell.await(overlaps));
         cell.kit().resume(paused);
@@ -123,12 +123,12 @@ class DistributedSemaphoreTest extends CellTest {
     void aLockDelayKeepsThePermitOfADeadProgramFromEverybody() throws Exception {
         Vertx process = Vertx.vertx();
         TestCell.await(
-                DistributedSemaphore.of(mortalSession(process), NAME, 1).acquire(WAITING.withLockDelayMs(1_500)));
+                DistributedSemaphore.of(mortalSession(process), NAME, 1).acquireAsync(WAITING.withLockDelayMs(1_500)));
         TestCell.await(process.close());
         DistributedSemaphore mine = semaphore(1);
         awaitNoHolder(mine);
-        TestCell.failure(LockHeldException.class, mine.acquire(WAITING.waitAtMost(Duration.ofMillis(200))));
-        assertTrue(TestCell.await(mine.acquire(WAITING)).isHeld());
+        TestCell.failure(LockHeldException.class, mine.acquireAsync(WAITING.waitAtMost(Duration.ofMillis(200))));
+        assertTrue(TestCell.await(mine.acquireAsync(WAITING)).isHeld());
     }
 
     private static void awaitNoHolder(DistributedSemaphore semaphore) {
@@ -140,11 +140,11 @@ class DistributedSemaphoreTest extends CellTest {
 
     @Test
     void aDeadWaiterAtTheHeadOfTheQueueDelaysOthersForItsLeaseAtMost() throws Exception {
-        HeldLock only = TestCell.await(semaphore(1).acquire(WAITING));
+        HeldLock only = TestCell.await(semaphore(1).acquireAsync(WAITING));
         Vertx process = Vertx.vertx();
-        DistributedSemaphore.of(mortalSession(process), NAME, 1).acquire(WAITING);
+        DistributedSemaphore.of(mortalSession(process), NAME, 1).acquireAsync(WAITING);
         awaitWaiters(NAME + "/queue", 0);
-        Future<HeldLock> behind = semaphore(1).acquire(WAITING);
+        Future<HeldLock> behind = semaphore(1).acquireAsync(WAITING);
         awaitWaiters(NAME + "/queue", 1);
         TestCell.await(process.close());
         TestCell.await(only.release());
@@ -154,7 +154,7 @@ class DistributedSemaphoreTest extends CellTest {
     @Test
     void aRequestCancelledInTheQueueOrAtItsHeadLeavesNothing() throws Exception {
         DistributedSemaphore one = semaphore(1);
-        HeldLock only = TestCell.await(one.acquire(WAITING));
+        HeldLock only = TestCell.await(one.acquireAsync(WAITING));
         PermitRequest head = semaphore(1).request(WAITING);
         awaitWaiters(NAME + "/queue", 0);
         PermitRequest behind = semaphore(1).request(WAITING);
@@ -164,12 +164,12 @@ class DistributedSemaphoreTest extends CellTest {
         TestCell.failure(CancellationException.class, head.held());
         TestCell.failure(CancellationException.class, behind.held());
         TestCell.await(only.release());
-        assertTrue(TestCell.await(one.tryAcquire(WAITING)).isHeld());
+        assertTrue(TestCell.await(one.tryAcquireAsync(WAITING)).isHeld());
     }
 
     @Test
     void aPermitWhoseNodeIsDeletedIsLost() throws Exception {
-        HeldLock permit = TestCell.await(semaphore(1).acquire(WAITING));
+        HeldLock permit = TestCell.await(semaphore(1).acquireAsync(WAITING));
         CountDownLatch lost = new CountDownLatch(1);
         permit.onLost(reason -> lost.countDown());
         TestCell.await(client().execute(Operation.delete("/v1/nodes" + permit.name())));
@@ -193,7 +193,7 @@ class DistributedSemaphoreTest extends CellTest {
             Thread thread = new Thread(() -> {
                 try {
                     for (int round = 0; round < rounds; round++) {
-                        HeldLock permit = TestCell.await(mine.acquire(WAITING));
+                        HeldLock permit = TestCell.await(mine.acquireAsync(WAITING));
                         most.accumulateAndGet(inUse.incrementAndGet(), Math::max);
                         tokens.add(permit.token());
                         half.countDown();
@@ -224,13 +224,13 @@ class DistributedSemaphoreTest extends CellTest {
         Session session = TestCell.await(
                 client().openSession(SessionOptions.named("closing").withLeaseMs(60_000)));
         DistributedSemaphore mine = DistributedSemaphore.of(session, NAME, 1);
-        HeldLock permit = TestCell.await(mine.acquire(WAITING));
-        Future<HeldLock> waiting = mine.acquire(WAITING);
+        HeldLock permit = TestCell.await(mine.acquireAsync(WAITING));
+        Future<HeldLock> waiting = mine.acquireAsync(WAITING);
         TestCell.await(session.close());
         assertFalse(permit.isHeld());
         assertEquals(
                 "session-closed",
                 TestCell.failure(LockServiceException.class, waiting).code());
-        assertTrue(TestCell.await(semaphore(1).acquire(WAITING)).isHeld());
+        assertTrue(TestCell.await(semaphore(1).acquireAsync(WAITING)).isHeld());
     }
 }

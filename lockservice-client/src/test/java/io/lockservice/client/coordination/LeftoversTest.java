@@ -39,32 +39,32 @@ class LeftoversTest {
 
     @Test
     void aSemaphoreKeepsItsNumberUntilTheLastPermitIsReleased(LockServiceCell cell, Session session) {
-        HeldLock first = await(DistributedSemaphore.of(session, name, 2).acquire(PLAIN));
+        HeldLock first = await(DistributedSemaphore.of(session, name, 2).acquireAsync(PLAIN));
         HeldLock second =
-                await(DistributedSemaphore.of(cell.session("second"), name, 2).acquire(PLAIN));
+                await(DistributedSemaphore.of(cell.session("second"), name, 2).acquireAsync(PLAIN));
         first.close();
         DistributedSemaphore larger = DistributedSemaphore.of(session, name, 3);
         assertEquals(
                 "permits-differ",
-                assertThrows(LockServiceException.class, () -> await(larger.tryAcquire(PLAIN)))
+                assertThrows(LockServiceException.class, () -> await(larger.tryAcquireAsync(PLAIN)))
                         .code());
         second.close();
         awaitNothingLeft(session.client());
-        assertTrue(await(larger.tryAcquire(PLAIN)).isHeld());
+        assertTrue(await(larger.tryAcquireAsync(PLAIN)).isHeld());
     }
 
     @Test
     void whatADeadProgramHadOfAnyRecipeGoesWithItsSession(LockServiceCell cell, LockServiceClient client) {
         Session dying = cell.session("dying");
         DistributedSemaphore semaphore = DistributedSemaphore.of(dying, name + "/semaphore", 1);
-        await(semaphore.acquire(PLAIN));
-        semaphore.acquire(PLAIN);
-        semaphore.acquire(PLAIN);
+        await(semaphore.acquireAsync(PLAIN));
+        semaphore.acquireAsync(PLAIN);
+        semaphore.acquireAsync(PLAIN);
         await(DistributedBarrier.of(client, name + "/gate").setFor(dying));
         DistributedDoubleBarrier rounds = DistributedDoubleBarrier.of(dying, name + "/rounds", 2);
-        await(Future.all(rounds.enter().future(), rounds.enter().future()));
-        rounds.enter();
-        await(DistributedLock.of(dying).acquire(name + "/below/lock", LockOptions.exclusive()));
+        await(Future.all(rounds.enterAsync().future(), rounds.enterAsync().future()));
+        rounds.enterAsync();
+        await(DistributedLock.of(dying).acquireAsync(name + "/below/lock", LockOptions.exclusive()));
         assertTrue(isLeft(client));
         cell.expire(dying);
         assertFalse(isLeft(client));
@@ -75,12 +75,12 @@ class LeftoversTest {
         DistributedBarrier gate = DistributedBarrier.of(session.client(), name + "/gate");
         await(gate.setFor(session));
         await(gate.remove());
-        Waiting<Pass> mine = DistributedDoubleBarrier.of(session, name, 2).enter();
+        Waiting<Pass> mine = DistributedDoubleBarrier.of(session, name, 2).enterAsync();
         Pass theirs = await(DistributedDoubleBarrier.of(cell.session("other"), name, 2)
-                .enter()
+                .enterAsync()
                 .future());
-        await(await(mine.future()).leave().cancel());
-        await(theirs.leave().cancel());
+        await(await(mine.future()).leaveAsync().cancel());
+        await(theirs.leaveAsync().cancel());
         assertFalse(isLeft(session.client()));
     }
 
@@ -98,11 +98,12 @@ class LeftoversTest {
     void anEntryLeavesNothingWheneverItIsCancelled(Session session) {
         cancelAfterEachCall(
                 session,
-                () -> DistributedDoubleBarrier.of(session, name, 1).enter(),
+                () -> DistributedDoubleBarrier.of(session, name, 1).enterAsync(),
                 entry -> entry.cancel()
                         .compose(ignored -> entry.future()
                                 .compose(
-                                        pass -> pass.leave().future().map(true), no -> Future.succeededFuture(false))));
+                                        pass -> pass.leaveAsync().future().map(true),
+                                        no -> Future.succeededFuture(false))));
     }
 
     /**

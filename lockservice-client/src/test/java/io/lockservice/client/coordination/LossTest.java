@@ -292,7 +292,7 @@ class LossTest {
     @Test
     void waitsEndWithTheClient() {
         fixture.now(DistributedBarrier.of(theirs.client(), NAME).set());
-        Waiting<Void> waiting = DistributedBarrier.of(client, NAME).await();
+        Waiting<Void> waiting = DistributedBarrier.of(client, NAME).whenOpen();
         fixture.time.advanceMs(1_000);
         client.shutdown();
         fixture.time.advanceMs(1_000);

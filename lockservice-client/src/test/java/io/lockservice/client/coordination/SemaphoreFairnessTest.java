@@ -46,7 +46,7 @@ class SemaphoreFairnessTest {
         List<Future<HeldLock>> tries = IntStream.range(0, callers)
                 .mapToObj(each -> DistributedSemaphore.of(
                                 opened.get(each % sessions).result(), name, permits)
-                        .tryAcquire(PLAIN))
+                        .tryAcquireAsync(PLAIN))
                 .toList();
         // A busy machine may need more time than LockServiceCell.await allows.
         Future.join(tries).otherwiseEmpty().await();
@@ -70,16 +70,17 @@ class SemaphoreFairnessTest {
     void theWaitersOfOneSessionAreServedInOrderBeforeLaterTries(LockServiceCell cell, Session session) {
         DistributedSemaphore mine = DistributedSemaphore.of(session, name, 1);
         DistributedSemaphore theirs = DistributedSemaphore.of(cell.session("later"), name, 1);
-        HeldLock first = await(mine.acquire(PLAIN));
+        HeldLock first = await(mine.acquireAsync(PLAIN));
         List<Future<Long>> waiters = new ArrayList<>();
         for (int each = 0; each < 10; each++) {
-            waiters.add(mine.acquire(PLAIN).compose(permit -> permit.release().map(permit.token())));
+            waiters.add(
+                    mine.acquireAsync(PLAIN).compose(permit -> permit.release().map(permit.token())));
         }
         awaitWaiters(session, 1, 10);
         first.release();
         HeldLock tried = null;
         while (tried == null) {
-            tried = await(theirs.tryAcquire(PLAIN).otherwiseEmpty());
+            tried = await(theirs.tryAcquireAsync(PLAIN).otherwiseEmpty());
         }
         await(tried.release());
         List<Long> tokens = new ArrayList<>();
@@ -91,14 +92,14 @@ class SemaphoreFairnessTest {
     @Test
     void aPausedWaiterKeepsOnePermitFromTriesButNotTheOthers(LockServiceCell cell, Session session) {
         DistributedSemaphore mine = DistributedSemaphore.of(session, name, 2);
-        List<HeldLock> all = List.of(await(mine.tryAcquire(PLAIN)), await(mine.tryAcquire(PLAIN)));
+        List<HeldLock> all = List.of(await(mine.tryAcquireAsync(PLAIN)), await(mine.tryAcquireAsync(PLAIN)));
         Session slow = cell.session(cell.client(), SessionOptions.named("slow").withLeaseMs(120_000));
-        Future<HeldLock> waiting = DistributedSemaphore.of(slow, name, 2).acquire(PLAIN);
+        Future<HeldLock> waiting = DistributedSemaphore.of(slow, name, 2).acquireAsync(PLAIN);
         awaitWaiters(session, 2, 1);
         cell.pause(slow.client(), Duration.ofMinutes(1));
         all.forEach(HeldLock::close);
-        assertTrue(await(mine.tryAcquire(PLAIN)).isHeld());
-        assertThrows(LockHeldException.class, () -> await(mine.tryAcquire(PLAIN)));
+        assertTrue(await(mine.tryAcquireAsync(PLAIN)).isHeld());
+        assertThrows(LockHeldException.class, () -> await(mine.tryAcquireAsync(PLAIN)));
         cell.resume(slow.client());
         assertTrue(await(waiting).isHeld());
     }
@@ -106,10 +107,10 @@ class SemaphoreFairnessTest {
     @Test
     void aPermitThatIsBeingReleasedIsFreeForItsSession(Session session) {
         DistributedSemaphore mine = DistributedSemaphore.of(session, name, 1);
-        HeldLock permit = await(mine.tryAcquire(PLAIN));
+        HeldLock permit = await(mine.tryAcquireAsync(PLAIN));
         for (int again = 0; again < 10; again++) {
             permit.release();
-            permit = await(mine.tryAcquire(PLAIN));
+            permit = await(mine.tryAcquireAsync(PLAIN));
         }
         assertTrue(await(permit.check()));
     }
@@ -117,25 +118,25 @@ class SemaphoreFairnessTest {
     @Test
     void aPermitInItsLockDelayIsNotFree(LockServiceCell cell, Session session) {
         Session dying = cell.session("dying");
-        await(DistributedSemaphore.of(dying, name, 2).acquire(PLAIN.withLockDelayMs(60_000)));
+        await(DistributedSemaphore.of(dying, name, 2).acquireAsync(PLAIN.withLockDelayMs(60_000)));
         cell.expire(dying);
         DistributedSemaphore mine = DistributedSemaphore.of(session, name, 2);
         assertEquals(1, await(mine.availablePermits()));
-        await(mine.tryAcquire(PLAIN));
-        assertThrows(LockHeldException.class, () -> await(mine.tryAcquire(PLAIN)));
+        await(mine.tryAcquireAsync(PLAIN));
+        assertThrows(LockHeldException.class, () -> await(mine.tryAcquireAsync(PLAIN)));
     }
 
     @Test
     void cancellingTheFutureOfTheJdkEndsTheRequest(Session session) {
         DistributedSemaphore mine = DistributedSemaphore.of(session, name, 1);
-        HeldLock only = await(mine.acquire(PLAIN));
+        HeldLock only = await(mine.acquireAsync(PLAIN));
         CompletableFuture<HeldLock> future = mine.request(PLAIN).toCompletableFuture();
         awaitWaiters(session, 1, 1);
         future.cancel(false);
         awaitWaiters(session, 1, 0);
         only.close();
         assertFalse(only.isHeld());
-        assertTrue(await(mine.tryAcquire(PLAIN)).isHeld());
+        assertTrue(await(mine.tryAcquireAsync(PLAIN)).isHeld());
     }
 
     private void awaitWaiters(Session asking, int permits, int waiters) {

@@ -25,7 +25,7 @@ class CallbacksTest {
     private final ClientFixture fixture = new ClientFixture();
     private final Session session = fixture.session(fixture.client());
     private final HeldLock lock =
-            fixture.now(DistributedLock.of(session).acquire("/ls/local/x", LockOptions.exclusive()));
+            fixture.now(DistributedLock.of(session).acquireAsync("/ls/local/x", LockOptions.exclusive()));
     private final Leadership leadership = new Leadership(lock, 0);
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final List<String> told = new CopyOnWriteArrayList<>();

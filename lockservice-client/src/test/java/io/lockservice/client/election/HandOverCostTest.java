@@ -29,8 +29,8 @@ class HandOverCostTest {
     @ValueSource(booleans = {true, false})
     void aLatchHandsOverInOneSlotAndWithoutThreads(boolean closesClient) {
         LeaderLatch leader = latch(first);
-        Leadership leadership = fixture.now(leader.await());
-        Future<Leadership> next = latch(client(0)).await();
+        Leadership leadership = fixture.now(leader.whenLeader());
+        Future<Leadership> next = latch(client(0)).whenLeader();
         assertEquals(1, slotsOf(closesClient ? first::shutdown : leader::shutdown));
         assertFalse(leadership.isLeader());
         assertTrue(ClientFixture.result(next).isLeader());
@@ -58,7 +58,7 @@ class HandOverCostTest {
             }
         });
         fixture.time.advanceMs(100);
-        Future<Leadership> next = latch(first).await();
+        Future<Leadership> next = latch(first).whenLeader();
         assertEquals(1, slotsOf(leader::shutdown));
         assertEquals(List.of("elected", "revoked", "released"), told);
         assertTrue(ClientFixture.result(next).isLeader());
@@ -66,7 +66,7 @@ class HandOverCostTest {
 
     @Test
     void aWaitingCandidateLeavesInOneSlot() {
-        fixture.now(latch(first).await());
+        fixture.now(latch(first).whenLeader());
         assertEquals(1, slotsOf(latch(client(0))::shutdown));
         assertEquals(List.of(), fixture.cell.waiters(NAME));
     }
@@ -81,7 +81,7 @@ class HandOverCostTest {
             @Override
             public void notLeader() {}
         });
-        Future<Leadership> waiting = latch.await();
+        Future<Leadership> waiting = latch.whenLeader();
         fixture.time.advanceMs(100);
         assertEquals("s1", fixture.cell.holder(NAME));
         assertFalse(waiting.isComplete() || latch.hasLeadership());

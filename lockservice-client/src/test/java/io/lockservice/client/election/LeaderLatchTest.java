@@ -52,8 +52,8 @@ class LeaderLatchTest {
 
     @Test
     void handsOverWhenItIsClosed() {
-        Future<Leadership> first = a.await();
-        Future<Leadership> second = b.await();
+        Future<Leadership> first = a.whenLeader();
+        Future<Leadership> second = b.whenLeader();
         fixture.time.advanceMs(1_000);
         Leadership leadership = ClientFixture.result(first);
         assertTrue(a.hasLeadership() && leadership.isLeader());
@@ -65,7 +65,7 @@ class LeaderLatchTest {
                 fixture.now(b.participants()).stream()
                         .filter(Participant::isLeader)
                         .toList());
-        Future<Leadership> never = b.await();
+        Future<Leadership> never = b.whenLeader();
         machineOfA.pause();
         Future<Void> closed = a.shutdown();
         assertFalse(a.hasLeadership() || leadership.isLeader(), "from the call on, before anything is done");
@@ -76,13 +76,13 @@ class LeaderLatchTest {
         assertEquals(2, ClientFixture.result(never).token());
         assertEquals(List.of("a leads with 1", "a does not", "b leads with 2"), told);
         assertThrows(IllegalStateException.class, a::start);
-        ClientFixture.failure(CancellationException.class, fixture.now(Future.succeededFuture(a.await())));
+        ClientFixture.failure(CancellationException.class, fixture.now(Future.succeededFuture(a.whenLeader())));
     }
 
     @Test
     void awaitFailsOnceTheLatchIsClosed() {
         fixture.time.advanceMs(1_000);
-        Future<Leadership> waiting = b.await();
+        Future<Leadership> waiting = b.whenLeader();
         Future<Void> closed = b.shutdown();
         fixture.now(closed);
         ClientFixture.failure(CancellationException.class, waiting);
@@ -92,7 +92,7 @@ class LeaderLatchTest {
 
     @Test
     void aLeadershipThatWasLostNeverBecomesValidAgain() {
-        Leadership before = fixture.now(a.await());
+        Leadership before = fixture.now(a.whenLeader());
         fixture.time.advanceMs(1_000);
         machineOfA.pause();
         while (a.hasLeadership()) {
@@ -106,18 +106,18 @@ class LeaderLatchTest {
         fixture.time.advanceMs(60_000);
         assertFalse(a.hasLeadership());
         fixture.now(b.shutdown());
-        Leadership after = fixture.now(a.await());
+        Leadership after = fixture.now(a.whenLeader());
         assertTrue(after.isLeader() && after.token() > before.token());
         assertFalse(before.isLeader());
     }
 
     @Test
     void anAwaitOutlivesACellThatIsAwayAndNeverAnswersWithAnOldLeadership() {
-        fixture.now(a.await());
+        fixture.now(a.whenLeader());
         fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(90_000);
         assertFalse(a.hasLeadership());
-        Future<Leadership> waiting = a.await();
+        Future<Leadership> waiting = a.whenLeader();
         assertFalse(waiting.isComplete());
         fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(60_000);

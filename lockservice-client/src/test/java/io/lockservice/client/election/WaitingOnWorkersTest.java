@@ -11,7 +11,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** A worker thread of Vert.x may block. Results must not need its own context, which is blocked meanwhile. */
@@ -28,7 +27,7 @@ class WaitingOnWorkersTest extends CellTest {
         Promise<Leadership> leads = Promise.promise();
         worker.runOnContext(ignored -> {
             try {
-                leads.complete(latch.await(Duration.ofDays(1)).orElseThrow());
+                leads.complete(latch.awaitLeadership());
             } catch (InterruptedException e) {
                 leads.fail(e);
             }

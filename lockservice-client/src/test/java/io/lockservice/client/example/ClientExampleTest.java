@@ -142,13 +142,13 @@ class ClientExampleTest extends CellTest {
 
         List<String> accounts = List.of("/ls/local/app/left", "/ls/local/app/right");
         try (HeldLocks both = DistributedLock.of(session)
-                .acquireAll(accounts, LockOptions.exclusive())
+                .acquireAllAsync(accounts, LockOptions.exclusive())
                 .await()) {
             System.out.println(
                     "write with token " + both.get("/ls/local/app/left").token());
         }
         assertTrue(DistributedLock.of(session(12_000))
-                .tryAcquireAll(accounts)
+                .tryAcquireAllAsync(accounts)
                 .await()
                 .isHeld());
     }
@@ -169,7 +169,7 @@ class ClientExampleTest extends CellTest {
         handle.setContents("size=4".getBytes(UTF_8), contents.stat().contentGeneration())
                 .await();
 
-        HeldLock lock = handle.acquire(LockOptions.exclusive()).await();
+        HeldLock lock = handle.acquireAsync(LockOptions.exclusive()).await();
         handle.setSequencer(lock.sequencer());
         // From now on the cell refuses changes through this handle unless the lock is still held.
         handle.setContents("size=5".getBytes(UTF_8)).await();

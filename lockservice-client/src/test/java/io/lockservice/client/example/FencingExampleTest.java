@@ -68,7 +68,7 @@ class FencingExampleTest {
                 LockServiceClient client = LockServiceClient.connect(cell.urls())) {
             HeldLock lock = TestCell.await(client.openSession(SessionOptions.named("caller"))
                     .compose(session ->
-                            DistributedLock.of(session).acquire("/ls/test/app/primary", LockOptions.exclusive())));
+                            DistributedLock.of(session).acquireAsync("/ls/test/app/primary", LockOptions.exclusive())));
             FencingPolicy asking = policy.confirmedBy(client);
             Handler<HttpServerRequest> writing = request -> {
                 long token =

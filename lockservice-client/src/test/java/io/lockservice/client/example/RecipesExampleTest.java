@@ -63,7 +63,7 @@ class RecipesExampleTest extends CellTest {
     void locksAndPermits() throws Exception {
         Session session = session(12_000);
         DistributedLock locks = DistributedLock.of(session);
-        Future<Void> done = locks.acquire("/ls/local/app/primary", LockOptions.exclusive())
+        Future<Void> done = locks.acquireAsync("/ls/local/app/primary", LockOptions.exclusive())
                 .compose(lock -> {
                     lock.onLost(reason -> System.out.println("stop the work"));
                     System.out.println("write with token " + lock.token());
@@ -71,14 +71,14 @@ class RecipesExampleTest extends CellTest {
                 });
         TestCell.await(done);
         SharedLock table = SharedLock.of(session, "/ls/local/app/table");
-        Future<HeldLock> reading = table.read().acquire();
+        Future<HeldLock> reading = table.read().acquireAsync();
         Future<HeldLock> writing = reading.compose(HeldLock::release)
-                .compose(
-                        ignored -> table.write().acquire(LockOptions.exclusive().waitAtMost(Duration.ofSeconds(10))));
+                .compose(ignored ->
+                        table.write().acquireAsync(LockOptions.exclusive().waitAtMost(Duration.ofSeconds(10))));
         assertTrue(TestCell.await(writing).isHeld());
         DistributedSemaphore connections = DistributedSemaphore.of(session, "/ls/local/app/connections", 5);
         Future<Void> used = connections
-                .acquire(PermitOptions.defaults().withNote("import"))
+                .acquireAsync(PermitOptions.defaults().withNote("import"))
                 .compose(permit -> {
                     System.out.println("import with token " + permit.token());
                     return permit.release();
@@ -164,7 +164,7 @@ class RecipesExampleTest extends CellTest {
         cell.stop(leader());
         latch.close();
         assertFalse(leadership.isLeader() || latch.hasLeadership());
-        Leadership next = TestCell.await(second.await());
+        Leadership next = TestCell.await(second.whenLeader());
         assertTrue(next.token() > leadership.token());
         assertThrows(CancellationException.class, () -> latch.await(Duration.ofMinutes(1)));
         printed.await("stop the work");
@@ -178,7 +178,7 @@ class RecipesExampleTest extends CellTest {
         DistributedBarrier gate = DistributedBarrier.of(client, "/ls/local/app/maintenance");
         Future<Boolean> closed = gate.setFor(session);
         TestCell.await(closed);
-        Waiting<Void> waiting = gate.await();
+        Waiting<Void> waiting = gate.whenOpen();
         waiting.future().onSuccess(open -> System.out.println("start"));
         TestCell.await(gate.remove());
         printed.await("start");
@@ -227,14 +227,14 @@ class RecipesExampleTest extends CellTest {
     @Test
     void aDoubleBarrier() {
         DistributedDoubleBarrier other = DistributedDoubleBarrier.of(session(12_000), "/ls/local/app/round", 2);
-        Waiting<Pass> others = other.enter();
+        Waiting<Pass> others = other.enterAsync();
         Session session = session(12_000);
         DistributedDoubleBarrier rounds = DistributedDoubleBarrier.of(session, "/ls/local/app/round", 2);
-        Future<Void> together = rounds.enter().future().compose(pass -> {
+        Future<Void> together = rounds.enterAsync().future().compose(pass -> {
             System.out.println("my part of round " + pass.round());
-            return pass.leave().future();
+            return pass.leaveAsync().future();
         });
-        TestCell.await(others.future()).leave();
+        TestCell.await(others.future()).leaveAsync();
         TestCell.await(together);
     }
 

@@ -64,7 +64,7 @@ class PausedHolderTest extends CellTest {
 
     private static HeldLock acquired(LockServiceClient client, String name) {
         return TestCell.await(client.openSession(SessionOptions.named(name).withLeaseMs(1_000))
-                .compose(session -> DistributedLock.of(session).acquire(LOCK, LockOptions.exclusive())));
+                .compose(session -> DistributedLock.of(session).acquireAsync(LOCK, LockOptions.exclusive())));
     }
 
     /** A holds the lock, and stops. Its lease runs out, and the cell grants the lock to B. */

@@ -54,7 +54,7 @@ class DistributedLockTest {
 
     @Test
     void acquiresAndReleases() {
-        HeldLock lock = fixture.now(locks.acquire("/ls/local/jobs/nightly", FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync("/ls/local/jobs/nightly", FOREVER));
         assertTrue(lock.isHeld());
         assertEquals(1, lock.token());
         assertTrue(lock.sequencer().endsWith("-1:" + NAME), lock.sequencer());
@@ -70,13 +70,13 @@ class DistributedLockTest {
         ClientOptions options = ClientOptions.of(ClientFixture.A).maxWaitingCalls(1);
         Session crowded = fixture.session(fixture.client(fixture.time.machine(), options));
         DistributedLock own = DistributedLock.of(crowded);
-        fixture.now(others.acquire(NAME, FOREVER));
-        HeldLock taken = fixture.now(others.acquire(NAME + "2", FOREVER));
-        Future<HeldLock> waiting = own.acquire(NAME, FOREVER);
+        fixture.now(others.acquireAsync(NAME, FOREVER));
+        HeldLock taken = fixture.now(others.acquireAsync(NAME + "2", FOREVER));
+        Future<HeldLock> waiting = own.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(100);
 
-        assertTrue(fixture.now(own.acquire(NAME + "-free", FOREVER)).isHeld());
-        Future<HeldLock> later = own.acquire(NAME + "2", FOREVER);
+        assertTrue(fixture.now(own.acquireAsync(NAME + "-free", FOREVER)).isHeld());
+        Future<HeldLock> later = own.acquireAsync(NAME + "2", FOREVER);
         fixture.time.advanceMs(100);
         fixture.now(taken.release());
 
@@ -91,8 +91,8 @@ class DistributedLockTest {
 
     @Test
     void tryAcquireSaysWhoHolds() {
-        fixture.now(others.acquire(NAME, FOREVER.withNote("on host b")));
-        Future<HeldLock> refused = locks.tryAcquire(NAME, FOREVER);
+        fixture.now(others.acquireAsync(NAME, FOREVER.withNote("on host b")));
+        Future<HeldLock> refused = locks.tryAcquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(100);
         LockHeldException held = ClientFixture.failure(LockHeldException.class, refused);
         assertEquals("on host b", held.holders().get(0).note());
@@ -104,8 +104,8 @@ class DistributedLockTest {
     /** Proxies cut long requests, so a wait must not depend on a single one. */
     @Test
     void aLongWaitIsSeveralRequestsThatKeepOnePlaceInTheQueue() {
-        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        HeldLock held = fixture.now(others.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(70_000);
         assertFalse(waiting.isComplete());
         List<Call> polls = puts(mine);
@@ -126,11 +126,11 @@ class DistributedLockTest {
 
     @Test
     void requestsNameTheActorWithinTheSession() {
-        fixture.now(locks.acquire(NAME, FOREVER.withActor("thread-7")));
-        fixture.now(locks.acquire(NAME + "/a", FOREVER));
+        fixture.now(locks.acquireAsync(NAME, FOREVER.withActor("thread-7")));
+        fixture.now(locks.acquireAsync(NAME + "/a", FOREVER));
         LockOptions constant = FOREVER.withOwnActor();
-        fixture.now(locks.acquire(NAME + "/b", constant));
-        fixture.now(locks.acquire(NAME + "/c", constant));
+        fixture.now(locks.acquireAsync(NAME + "/b", constant));
+        fixture.now(locks.acquireAsync(NAME + "/c", constant));
         List<String> actors = puts(mine).stream()
                 .map(call -> call.headers().getOrDefault("Lockservice-Actor", "none"))
                 .toList();
@@ -147,8 +147,8 @@ class DistributedLockTest {
 
     @Test
     void theWaitOutlivesACellWithoutLeader() {
-        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        HeldLock held = fixture.now(others.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         for (int i = 0; i < 4; i++) {
             fixture.network.all(ReplicaMode.LEADERLESS);
@@ -164,8 +164,8 @@ class DistributedLockTest {
 
     @Test
     void aLimitedWaitIsCutIntoEqualPollsAndEndsWithTheHoldersName() {
-        fixture.now(others.acquire(NAME, FOREVER.withNote("busy")));
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER.waitAtMost(Duration.ofSeconds(50)));
+        fixture.now(others.acquireAsync(NAME, FOREVER.withNote("busy")));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER.waitAtMost(Duration.ofSeconds(50)));
         fixture.time.advanceMs(49_990);
         assertFalse(waiting.isComplete());
         fixture.time.advanceMs(100);
@@ -184,11 +184,11 @@ class DistributedLockTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 300})
     void aLimitedWaitKeepsToItsTimeThoughTheCellIsSilent(int silentAfterMs) {
-        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
+        HeldLock held = fixture.now(others.acquireAsync(NAME, FOREVER));
         if (silentAfterMs == 0) {
             fixture.network.all(ReplicaMode.SILENT);
         }
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER.waitAtMost(Duration.ofSeconds(1)));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER.waitAtMost(Duration.ofSeconds(1)));
         fixture.time.advanceMs(silentAfterMs);
         fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(1_600 - silentAfterMs);
@@ -202,7 +202,7 @@ class DistributedLockTest {
 
     @Test
     void cancelWithdrawsThePlace() {
-        fixture.now(others.acquire(NAME, FOREVER));
+        fixture.now(others.acquireAsync(NAME, FOREVER));
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         assertEquals(List.of(mine.id()), fixture.cell.waiters(NAME));
@@ -215,7 +215,7 @@ class DistributedLockTest {
 
     @Test
     void aGrantThatComesAfterTheCancelIsGivenBack() {
-        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
+        HeldLock held = fixture.now(others.acquireAsync(NAME, FOREVER));
         fixture.network.latencyMs(200);
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
@@ -231,8 +231,8 @@ class DistributedLockTest {
     @ParameterizedTest
     @ValueSource(strings = {"permission-denied", "sequencer-invalid", "idempotency-mismatch"})
     void aRefusalDuringTheWaitLeavesNoPlaceBehind(String code) {
-        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        HeldLock held = fixture.now(others.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(25_000);
         assertEquals(List.of(mine.id()), fixture.cell.waiters(NAME));
         fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.refusal(403, code) : null);
@@ -246,8 +246,8 @@ class DistributedLockTest {
 
     @Test
     void aRequestInTheQueueOutlastsAFullDisk() {
-        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        HeldLock held = fixture.now(others.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(25_000);
         fixture.network.proxy(
                 call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.refusal(507, "storage-full") : null);
@@ -261,16 +261,16 @@ class DistributedLockTest {
     @Test
     void anActorWhoseReleaseIsUnderWayDoesNotWaitForItself() {
         LockOptions options = FOREVER.withActor("import");
-        HeldLock first = fixture.now(locks.acquire(NAME, options));
+        HeldLock first = fixture.now(locks.acquireAsync(NAME, options));
         first.release();
-        assertTrue(fixture.now(locks.acquire(NAME, options)).token() > first.token());
+        assertTrue(fixture.now(locks.acquireAsync(NAME, options)).token() > first.token());
     }
 
     @Test
     void aRefusalAfterALostAnswerLeavesNoPlaceBehind() {
-        fixture.now(others.acquire(NAME, FOREVER));
+        fixture.now(others.acquireAsync(NAME, FOREVER));
         fixture.network.lane(Lane.WAIT, ReplicaMode.DEAF);
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(31_000);
         fixture.network.lane(Lane.WAIT, ReplicaMode.UP);
         fixture.network.proxy(call ->
@@ -283,21 +283,21 @@ class DistributedLockTest {
     @ParameterizedTest
     @ValueSource(ints = {1_000, 20_000, 50_000})
     void aLimitedWaitBehindAnImpatientProxyLeavesNoPlaceBehind(int waitMs) {
-        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
+        HeldLock held = fixture.now(others.acquireAsync(NAME, FOREVER));
         fixture.network.proxyGivesUpAfterMs(700);
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER.waitAtMost(Duration.ofMillis(waitMs)));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER.waitAtMost(Duration.ofMillis(waitMs)));
         fixture.time.advanceMs(waitMs + 15_000);
         assertTrue(waiting.failed());
         assertEquals(List.of(), fixture.cell.waiters(NAME));
         fixture.now(held.release());
         fixture.time.advanceMs(60_000);
         assertEquals(null, fixture.cell.holder(NAME), "nobody knows that it holds it");
-        fixture.now(locks.acquire(NAME, FOREVER));
+        fixture.now(locks.acquireAsync(NAME, FOREVER));
     }
 
     @Test
     void aCancelDoesNotWaitForAProxyThatRefusesToAcquire() {
-        fixture.now(others.acquire(NAME, FOREVER));
+        fixture.now(others.acquireAsync(NAME, FOREVER));
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.time.advanceMs(25_000);
         fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.page(403) : null);
@@ -310,8 +310,8 @@ class DistributedLockTest {
 
     @Test
     void aWaitThatIsStuckIsLoggedOnce() {
-        fixture.now(others.acquire(NAME, FOREVER));
-        locks.acquire(NAME, FOREVER);
+        fixture.now(others.acquireAsync(NAME, FOREVER));
+        locks.acquireAsync(NAME, FOREVER);
         fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.page(403) : null);
         try (CapturedLog log = new CapturedLog(LockRequest.class)) {
             fixture.time.advanceMs(600_000);
@@ -325,7 +325,7 @@ class DistributedLockTest {
         fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.page(403) : null);
         try (CapturedLog log = new CapturedLog(LockRequest.class)) {
             for (int i = 0; i < 100; i++) {
-                locks.acquire(NAME + i, FOREVER);
+                locks.acquireAsync(NAME + i, FOREVER);
             }
             fixture.time.advanceMs(60_000);
             assertEquals(10, log.messages().size());
@@ -334,14 +334,14 @@ class DistributedLockTest {
 
     @Test
     void twoUsersOfOneSessionExcludeEachOther() {
-        HeldLock one = fixture.now(locks.acquire(NAME, FOREVER));
-        Future<HeldLock> two = locks.acquire("/ls/local/jobs/nightly", FOREVER);
+        HeldLock one = fixture.now(locks.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> two = locks.acquireAsync("/ls/local/jobs/nightly", FOREVER);
         fixture.time.advanceMs(30_000);
         assertFalse(two.isComplete(), "the cell would say yes: it knows sessions only");
         assertEquals(1, puts(mine).size());
-        Future<HeldLock> impatient = locks.tryAcquire(NAME, FOREVER);
+        Future<HeldLock> impatient = locks.tryAcquireAsync(NAME, FOREVER);
         ClientFixture.failure(LockHeldException.class, impatient);
-        Future<HeldLock> limited = locks.acquire(NAME, FOREVER.waitAtMost(Duration.ofSeconds(1)));
+        Future<HeldLock> limited = locks.acquireAsync(NAME, FOREVER.waitAtMost(Duration.ofSeconds(1)));
         fixture.time.advanceMs(1_000);
         ClientFixture.failure(LockHeldException.class, limited);
         fixture.now(one.release());
@@ -351,7 +351,7 @@ class DistributedLockTest {
     @Test
     void anUnknownOutcomeLeavesNothingHeld() {
         fixture.network.all(ReplicaMode.DEAF);
-        Future<HeldLock> attempt = locks.tryAcquire(NAME, FOREVER);
+        Future<HeldLock> attempt = locks.tryAcquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(10_000);
         assertTrue(ClientFixture.failure(LockServiceException.class, attempt).outcomeUnknown());
         assertEquals(mine.id(), fixture.cell.holder(NAME));
@@ -362,11 +362,11 @@ class DistributedLockTest {
 
     @Test
     void aFailedReleaseIsRetried() {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
         fixture.network.all(ReplicaMode.REFUSING);
         Future<Void> release = lock.release();
         assertFalse(lock.isHeld());
-        Future<HeldLock> next = locks.acquire(NAME, FOREVER);
+        Future<HeldLock> next = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(10_000);
         assertTrue(release.failed(), "the caller is told in time");
         fixture.network.all(ReplicaMode.UP);
@@ -378,7 +378,7 @@ class DistributedLockTest {
 
     @Test
     void releasingTwiceIsNoError() {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
         Future<Void> one = lock.release();
         Future<Void> two = lock.release();
         fixture.time.advanceMs(100);
@@ -390,7 +390,7 @@ class DistributedLockTest {
     /** The holder stops by its own clock before the cell grants the lock again, or there would be two holders. */
     @Test
     void aLockIsNotHeldOnceTheLeaseHasEndedHere() {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
         fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(9_779);
         assertTrue(lock.isHeld());
@@ -401,7 +401,7 @@ class DistributedLockTest {
 
     @Test
     void theHolderIsToldOnceThatItsLockIsLost() {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
         List<String> lost = new ArrayList<>();
         lock.onLost(reason -> lost.add(reason.code()));
         fixture.cell.endAllSessions();
@@ -415,7 +415,7 @@ class DistributedLockTest {
 
     @Test
     void anOperatorsReleaseIsNoticed() {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
         List<String> lost = new ArrayList<>();
         lock.onLost(reason -> lost.add(reason.code()));
         fixture.cell.forceRelease(NAME);
@@ -427,10 +427,10 @@ class DistributedLockTest {
 
     @Test
     void anEventAboutAnEarlierHoldDoesNotEndThisOne() {
-        HeldLock earlier = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock earlier = fixture.now(locks.acquireAsync(NAME, FOREVER));
         fixture.cell.forceRelease(NAME);
         fixture.now(earlier.release());
-        HeldLock again = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock again = fixture.now(locks.acquireAsync(NAME, FOREVER));
         fixture.time.advanceMs(6_000);
         assertEquals(
                 1,
@@ -441,8 +441,8 @@ class DistributedLockTest {
 
     @Test
     void aGrantThatArrivesAfterTheLeaseIsNotDeliveredBeforeTheSessionIsSafe() {
-        fixture.now(others.acquire(NAME, FOREVER));
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        fixture.now(others.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(15_000);
         fixture.cell.forceRelease(NAME);
@@ -457,7 +457,7 @@ class DistributedLockTest {
 
     @Test
     void aRequestCancelledInJeopardyGivesBackWhatItWasGranted() {
-        fixture.now(others.acquire(NAME, FOREVER));
+        fixture.now(others.acquireAsync(NAME, FOREVER));
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(15_000);
@@ -465,7 +465,7 @@ class DistributedLockTest {
         fixture.time.advanceMs(1_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME));
         Future<Void> cancelled = request.cancel();
-        Future<HeldLock> next = locks.acquire(NAME, FOREVER);
+        Future<HeldLock> next = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME), "nothing is done in jeopardy");
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
@@ -477,8 +477,8 @@ class DistributedLockTest {
 
     @Test
     void theEndOfTheSessionEndsTheWait() {
-        fixture.now(others.acquire(NAME, FOREVER));
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        fixture.now(others.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(100);
         fixture.now(mine.close());
         ClientFixture.failure(SessionExpiredException.class, waiting);
@@ -488,7 +488,7 @@ class DistributedLockTest {
     void anInvalidNameIsRefusedWithoutAskingTheCell() {
         int sent = fixture.network.calls().size();
         LockServiceException bad =
-                ClientFixture.failure(LockServiceException.class, locks.acquire("jobs/nightly", FOREVER));
+                ClientFixture.failure(LockServiceException.class, locks.acquireAsync("jobs/nightly", FOREVER));
         assertEquals("bad-name", bad.code());
         assertEquals(sent, fixture.network.calls().size());
     }

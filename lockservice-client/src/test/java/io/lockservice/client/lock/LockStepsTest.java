@@ -51,11 +51,11 @@ class LockStepsTest {
 
     @Test
     void theLocksOfATransactionExcludeTheOtherRequestsOfItsSession() {
-        HeldLocks both = now(locks.tryAcquireAll(List.of(B, A)));
+        HeldLocks both = now(locks.tryAcquireAllAsync(List.of(B, A)));
         assertThat(both.all()).allMatch(lock -> fixture.cell.isGranted(lock.name(), lock.token()));
-        refusal(LockHeldException.class, locks.tryAcquire(A, LockOptions.exclusive()));
-        refusal(LockHeldException.class, locks.tryAcquireAll(List.of(B)).future());
-        Future<HeldLock> next = locks.acquire(A, LockOptions.exclusive());
+        refusal(LockHeldException.class, locks.tryAcquireAsync(A, LockOptions.exclusive()));
+        refusal(LockHeldException.class, locks.tryAcquireAllAsync(List.of(B)).future());
+        Future<HeldLock> next = locks.acquireAsync(A, LockOptions.exclusive());
 
         now(Transaction.of(LockSteps.release(both.get(A))).commit(session));
         assertThat(both.get(A).isOver()).isTrue();
@@ -67,29 +67,30 @@ class LockStepsTest {
 
     @Test
     void oneLockThatIsHeldLeavesTheOthersFree() {
-        fixture.now(others.acquire(B, LockOptions.exclusive()));
+        fixture.now(others.acquireAsync(B, LockOptions.exclusive()));
         assertThat(refusal(
                                 LockHeldException.class,
-                                locks.tryAcquireAll(List.of(A, B)).future())
+                                locks.tryAcquireAllAsync(List.of(A, B)).future())
                         .holders())
                 .hasSize(1);
         assertThat(fixture.cell.holder(A)).isNull();
-        assertThat(fixture.now(locks.tryAcquire(A, LockOptions.exclusive())).isHeld())
+        assertThat(fixture.now(locks.tryAcquireAsync(A, LockOptions.exclusive()))
+                        .isHeld())
                 .isTrue();
     }
 
     @Test
     void aRefusalNamesTheLockThatIsNotFree() {
-        fixture.now(others.acquire(B, LockOptions.exclusive()));
-        fixture.now(locks.acquire(A, LockOptions.shared()));
+        fixture.now(others.acquireAsync(B, LockOptions.exclusive()));
+        fixture.now(locks.acquireAsync(A, LockOptions.shared()));
         for (Transaction refused : List.of(
                 // The cell does not count the first step, which only joins a reader.
                 Transaction.of(LockSteps.acquire(A, LockMode.SHARED), LockSteps.acquire(FILE), LockSteps.acquire(B)),
                 Transaction.when(FAILS).then(Step.read(FILE)).otherwise(LockSteps.acquire(B)))) {
             assertNames(B, refused.commit(session));
         }
-        assertNames(B, locks.tryAcquireAll(List.of(FILE, B)));
-        assertNames(B, locks.acquireAll(List.of(A, B), LockOptions.shared().waitAtMost(Duration.ZERO)));
+        assertNames(B, locks.tryAcquireAllAsync(List.of(FILE, B)));
+        assertNames(B, locks.acquireAllAsync(List.of(A, B), LockOptions.shared().waitAtMost(Duration.ZERO)));
     }
 
     private void assertNames(String lock, Pending<?> call) {
@@ -108,21 +109,22 @@ class LockStepsTest {
         List<Pending<?>> calls = new ArrayList<>();
         loop.pause();
         loop.execute(() -> calls.forEach(Pending::cancel));
-        calls.add(DistributedLock.of(busy).acquireAll(List.of(A, B), LockOptions.exclusive()));
-        calls.add(DistributedLock.of(busy).tryAcquireAll(List.of(B)));
+        calls.add(DistributedLock.of(busy).acquireAllAsync(List.of(A, B), LockOptions.exclusive()));
+        calls.add(DistributedLock.of(busy).tryAcquireAllAsync(List.of(B)));
         calls.add(DistributedLock.of(busy).request(B, LockOptions.exclusive()).pending());
         PermitRequest permit = DistributedSemaphore.of(busy, FILE, 1).request(PermitOptions.defaults());
         calls.add(new Pending<>(permit.held(), permit::cancel));
         loop.resume();
 
         calls.forEach(call -> refusal(CancellationException.class, call.future()));
-        assertThat(now(others.tryAcquireAll(List.of(A, B, FILE + "/slots/0"))).isHeld())
+        assertThat(now(others.tryAcquireAllAsync(List.of(A, B, FILE + "/slots/0")))
+                        .isHeld())
                 .isTrue();
     }
 
     @Test
     void onlyTheListThatIsExecutedChangesLocks() {
-        HeldLock kept = fixture.now(locks.acquire(FILE, LockOptions.exclusive()));
+        HeldLock kept = fixture.now(locks.acquireAsync(FILE, LockOptions.exclusive()));
         Step<HeldLock> second = LockSteps.acquire(B);
         Pending<TransactionResult> commit = Transaction.when(FAILS)
                 .then(LockSteps.acquire(A), LockSteps.release(kept))
@@ -132,12 +134,12 @@ class LockStepsTest {
         assertThat(kept.isHeld()).as("while the release is on its way").isFalse();
 
         assertThat(now(commit).get(second).isHeld() && kept.isHeld()).isTrue();
-        assertThat(now(locks.tryAcquireAll(List.of(A))).isHeld()).isTrue();
+        assertThat(now(locks.tryAcquireAllAsync(List.of(A))).isHeld()).isTrue();
     }
 
     @Test
     void readersOfOneSessionJoinAndLeaveOneGrant() {
-        HeldLock first = fixture.now(locks.acquire(A, LockOptions.shared()));
+        HeldLock first = fixture.now(locks.acquireAsync(A, LockOptions.shared()));
         Step<HeldLock> read = LockSteps.acquire(A, LockMode.SHARED);
         HeldLock second = now(Transaction.of(read).commit(session)).get(read);
         assertThat(second.token()).isEqualTo(first.token());
@@ -151,11 +153,11 @@ class LockStepsTest {
 
     @Test
     void aLossIsReportedAndTheLostLockReleasesNoLaterGrant() {
-        HeldLock lost = now(locks.tryAcquireAll(List.of(A))).get(A);
+        HeldLock lost = now(locks.tryAcquireAllAsync(List.of(A))).get(A);
         List<LockServiceException> losses = new ArrayList<>();
         lost.onLost(losses::add);
         fixture.cell.forceRelease(A);
-        HeldLock later = fixture.now(locks.acquire(A, LockOptions.exclusive()));
+        HeldLock later = fixture.now(locks.acquireAsync(A, LockOptions.exclusive()));
         assertThat(losses).hasSize(1);
 
         Future<?> release =
@@ -167,7 +169,7 @@ class LockStepsTest {
     @ParameterizedTest
     @EnumSource(names = {"DEAF", "SILENT"})
     void anUnknownOutcomeLeavesNoLockAndALateAttemptDoesNothing(ReplicaMode mode) {
-        HeldLock old = fixture.now(locks.acquire(B, LockOptions.exclusive()));
+        HeldLock old = fixture.now(locks.acquireAsync(B, LockOptions.exclusive()));
         fixture.network.lane(Lane.CALL, mode);
         Future<?> commit = Transaction.of(LockSteps.acquire(A), LockSteps.release(old), Step.write(FILE, new byte[0]))
                 .commit(session)
@@ -175,7 +177,7 @@ class LockStepsTest {
         fixture.time.advanceMs(11_000);
         failure(OutcomeUnknownException.class, commit);
         assertThat(old.isOver()).isTrue();
-        Future<HeldLock> next = locks.acquire(B, LockOptions.exclusive());
+        Future<HeldLock> next = locks.acquireAsync(B, LockOptions.exclusive());
 
         fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         fixture.time.advanceMs(15_000);
@@ -189,16 +191,16 @@ class LockStepsTest {
     @Test
     void aCancelledCommitLeavesNoLock() {
         fixture.network.latencyMs(20);
-        Pending<HeldLocks> both = locks.tryAcquireAll(List.of(A, B));
+        Pending<HeldLocks> both = locks.tryAcquireAllAsync(List.of(A, B));
         fixture.time.advanceMs(10);
         both.cancel();
         refusal(CancellationException.class, both.future());
-        assertThat(now(others.tryAcquireAll(List.of(A, B))).isHeld()).isTrue();
+        assertThat(now(others.tryAcquireAllAsync(List.of(A, B))).isHeld()).isTrue();
     }
 
     @Test
     void locksThatComeTooLateForAnInterruptedThreadAreReleasedButNotThoseThatTheProgramHas() {
-        Pending<HeldLocks> both = locks.tryAcquireAll(List.of(A, B));
+        Pending<HeldLocks> both = locks.tryAcquireAllAsync(List.of(A, B));
         HeldLocks held = now(both);
         both.cancel();
         assertThat(fixture.now(both.future()).isHeld()).isTrue();
@@ -215,7 +217,7 @@ class LockStepsTest {
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(session.remainingMs() - 100);
         fixture.network.latencyMs(300);
-        Future<HeldLocks> both = locks.tryAcquireAll(List.of(A, B)).future();
+        Future<HeldLocks> both = locks.tryAcquireAllAsync(List.of(A, B)).future();
         fixture.time.advanceMs(500);
         assertThat(fixture.cell.holder(A)).isEqualTo(session.id());
         assertThat(both.isComplete()).isFalse();
@@ -234,8 +236,8 @@ class LockStepsTest {
 
     @Test
     void stepsThatCannotWorkAreRefusedBeforeAnythingIsSent() {
-        HeldLock mine = fixture.now(locks.acquire(A, LockOptions.exclusive()));
-        HeldLock theirs = fixture.now(others.acquire(FILE, LockOptions.exclusive()));
+        HeldLock mine = fixture.now(locks.acquireAsync(A, LockOptions.exclusive()));
+        HeldLock theirs = fixture.now(others.acquireAsync(FILE, LockOptions.exclusive()));
         for (Transaction wrong : List.of(
                 Transaction.of(LockSteps.acquire(B), LockSteps.acquire(B)),
                 Transaction.of(LockSteps.acquire(B)).otherwise(LockSteps.acquire(B, LockMode.SHARED)),
@@ -262,10 +264,10 @@ class LockStepsTest {
 
     @Test
     void waitsForSeveralLocksCauseNoDeadlockInAnyOrder() {
-        HeldLock blocker = fixture.now(others.acquire(B, LockOptions.exclusive()));
-        Pending<HeldLocks> first = locks.acquireAll(List.of(B, A, B), LockOptions.exclusive());
+        HeldLock blocker = fixture.now(others.acquireAsync(B, LockOptions.exclusive()));
+        Pending<HeldLocks> first = locks.acquireAllAsync(List.of(B, A, B), LockOptions.exclusive());
         fixture.time.advanceMs(100);
-        Pending<HeldLocks> second = others.acquireAll(List.of(A, B), LockOptions.exclusive());
+        Pending<HeldLocks> second = others.acquireAllAsync(List.of(A, B), LockOptions.exclusive());
         fixture.time.advanceMs(60_000);
 
         blocker.release();
@@ -279,10 +281,10 @@ class LockStepsTest {
     @Test
     void callsThatShareOptionsWithAnOwnActorCauseNoDeadlock() {
         LockOptions constant = LockOptions.exclusive().withOwnActor();
-        HeldLocks first = now(locks.acquireAll(List.of(B), constant));
-        Pending<HeldLocks> other = others.acquireAll(List.of(A, B), constant);
+        HeldLocks first = now(locks.acquireAllAsync(List.of(B), constant));
+        Pending<HeldLocks> other = others.acquireAllAsync(List.of(A, B), constant);
         fixture.time.advanceMs(100);
-        Pending<HeldLocks> second = locks.acquireAll(List.of(A), constant);
+        Pending<HeldLocks> second = locks.acquireAllAsync(List.of(A), constant);
         fixture.time.advanceMs(1_000);
 
         first.release();
@@ -292,15 +294,16 @@ class LockStepsTest {
 
     @Test
     void aWaitForSeveralLocksThatFailsReleasesTheEarlierOnes() {
-        fixture.now(others.acquire(B, LockOptions.exclusive()));
-        Future<?> late = locks.acquireAll(List.of(A, B), LockOptions.exclusive().waitAtMost(Duration.ofSeconds(2)))
+        fixture.now(others.acquireAsync(B, LockOptions.exclusive()));
+        Future<?> late = locks.acquireAllAsync(
+                        List.of(A, B), LockOptions.exclusive().waitAtMost(Duration.ofSeconds(2)))
                 .future();
         fixture.time.advanceMs(2_500);
         refusal(LockHeldException.class, late);
         assertThat(fixture.cell.holder(A)).isNull();
 
         Future<?> robbed =
-                locks.acquireAll(List.of(A, B), LockOptions.exclusive()).future();
+                locks.acquireAllAsync(List.of(A, B), LockOptions.exclusive()).future();
         fixture.time.advanceMs(100);
         fixture.cell.forceRelease(A);
         fixture.time.advanceMs(1_000);

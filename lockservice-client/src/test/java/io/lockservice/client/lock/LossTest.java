@@ -36,8 +36,8 @@ class LossTest {
 
     @Test
     void releasingALostLockDoesNotReleaseItsNextHolderInTheSession() {
-        HeldLock lost = fixture.now(locks.acquire(NAME, FOREVER));
-        Future<HeldLock> next = locks.acquire(NAME, FOREVER);
+        HeldLock lost = fixture.now(locks.acquireAsync(NAME, FOREVER));
+        Future<HeldLock> next = locks.acquireAsync(NAME, FOREVER);
         fixture.cell.forceRelease(NAME);
         HeldLock held = fixture.now(next);
         assertFalse(lost.isHeld());
@@ -50,13 +50,13 @@ class LossTest {
     @Test
     void aLossThatIsToldBeforeTheGrantArrivesIsNoticed() {
         fixture.network.lane(Lane.WAIT, ReplicaMode.DEAF);
-        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME), "granted, and the answer was lost");
         fixture.cell.forceRelease(NAME);
         fixture.time.advanceMs(1_000);
         fixture.network.lane(Lane.WAIT, ReplicaMode.UP);
-        HeldLock theirs = fixture.now(others.acquire(NAME, FOREVER));
+        HeldLock theirs = fixture.now(others.acquireAsync(NAME, FOREVER));
         fixture.time.advanceMs(60_000);
         HeldLock lock = ClientFixture.result(waiting);
         assertTrue(theirs.isHeld());
@@ -68,7 +68,7 @@ class LossTest {
 
     @Test
     void whetherALockWasLostIsAskedUntilSomebodyAnswers() {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
         fixture.network.lane(Lane.CALL, ReplicaMode.SILENT);
         fixture.cell.forceRelease(NAME);
         fixture.time.advanceMs(30_000);
@@ -80,8 +80,8 @@ class LossTest {
 
     @Test
     void locksAreCheckedAfterMissedEvents() {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
-        HeldLock other = fixture.now(locks.acquire(NAME + "-2", FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
+        HeldLock other = fixture.now(locks.acquireAsync(NAME + "-2", FOREVER));
         fixture.now(
                 client.execute(Operation.delete(DistributedLock.path(NAME)).header("Lockservice-Session", mine.id())));
         assertTrue(lock.isHeld(), "nobody said anything");
@@ -93,13 +93,13 @@ class LossTest {
 
     @Test
     void aSlowWithdrawalDoesNotReleaseTheNextHolderInTheSession() {
-        HeldLock theirs = fixture.now(others.acquire(NAME, FOREVER));
+        HeldLock theirs = fixture.now(others.acquireAsync(NAME, FOREVER));
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         fixture.network.latencyMs(1_500);
         Future<Void> cancelled = request.cancel();
         fixture.network.latencyMs(1);
-        Future<HeldLock> next = locks.acquire(NAME, FOREVER);
+        Future<HeldLock> next = locks.acquireAsync(NAME, FOREVER);
         theirs.close();
         fixture.time.advanceMs(5_000);
         assertTrue(cancelled.succeeded());
@@ -110,11 +110,11 @@ class LossTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 302, 403, 408, 421, 425, 429, 500, 502, 504})
     void aProxysRefusalDoesNotEndTheQuestionWhetherALockWasLost(int status) {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
-        HeldLock kept = fixture.now(locks.acquire(NAME + "-2", FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
+        HeldLock kept = fixture.now(locks.acquireAsync(NAME + "-2", FOREVER));
         fixture.network.proxyRefuses(3, status, HttpMethod.POST, "/v1/sequencers/check");
         fixture.cell.forceRelease(NAME);
-        HeldLock theirs = fixture.now(others.acquire(NAME, FOREVER));
+        HeldLock theirs = fixture.now(others.acquireAsync(NAME, FOREVER));
         fixture.time.advanceMs(5_000);
         assertTrue(theirs.isHeld());
         assertFalse(lock.isHeld());
@@ -127,7 +127,7 @@ class LossTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 403, 408, 421, 425, 429, 500, 504})
     void aProxysRefusalDoesNotEndARelease(int status) {
-        HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, FOREVER));
         fixture.network.proxyRefuses(40, status, HttpMethod.DELETE, "/v1/locks");
         lock.close();
         fixture.time.advanceMs(10_000);
@@ -138,7 +138,7 @@ class LossTest {
 
     @Test
     void locksFromTransactionsAreNotReleased() {
-        fixture.now(locks.acquire(NAME + "-2", FOREVER));
+        fixture.now(locks.acquireAsync(NAME + "-2", FOREVER));
         // By a transaction or with keepPlace. The cell reports such grants to the session as events.
         fixture.now(mine.execute(Operation.put(DistributedLock.path(NAME)).json(new JsonObject())));
         fixture.network.forgeEvent(mine.id(), "lock-acquired", NAME);
@@ -149,7 +149,7 @@ class LossTest {
 
     @Test
     void aLateReleaseDoesNotReleaseALockFromALaterTransaction() {
-        HeldLock lost = fixture.now(locks.acquire(NAME, FOREVER));
+        HeldLock lost = fixture.now(locks.acquireAsync(NAME, FOREVER));
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.cell.forceRelease(NAME);
         fixture.now(mine.execute(Operation.put(DistributedLock.path(NAME)).json(new JsonObject())));
@@ -181,6 +181,6 @@ class LossTest {
         fixture.network.send(late.get(0));
         fixture.time.advanceMs(1_000);
         assertNull(fixture.cell.holder(NAME));
-        assertTrue(fixture.now(locks.acquire(NAME, FOREVER)).isHeld());
+        assertTrue(fixture.now(locks.acquireAsync(NAME, FOREVER)).isHeld());
     }
 }

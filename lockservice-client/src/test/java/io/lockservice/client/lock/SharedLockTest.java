@@ -34,19 +34,19 @@ class SharedLockTest extends CellTest {
 
     @Test
     void readersReadTogetherAndAWriterWritesAlone() {
-        HeldLock first = TestCell.await(lock().read().acquire());
-        HeldLock second = TestCell.await(lock().read().acquire(LockOptions.exclusive()));
+        HeldLock first = TestCell.await(lock().read().acquireAsync());
+        HeldLock second = TestCell.await(lock().read().acquireAsync(LockOptions.exclusive()));
         assertTrue(first.isHeld() && second.isHeld() && second.token() > first.token());
         assertEquals(LockMode.SHARED, second.mode());
         assertEquals(
                 2,
-                TestCell.failure(LockHeldException.class, lock().write().tryAcquire())
+                TestCell.failure(LockHeldException.class, lock().write().tryAcquireAsync())
                         .holders()
                         .size());
-        Future<HeldLock> writer = lock().write().acquire();
+        Future<HeldLock> writer = lock().write().acquireAsync();
         awaitWaiters(NAME, 1);
-        TestCell.failure(LockHeldException.class, lock().read().tryAcquire());
-        Future<HeldLock> late = lock().read().acquire();
+        TestCell.failure(LockHeldException.class, lock().read().tryAcquireAsync());
+        Future<HeldLock> late = lock().read().acquireAsync();
         awaitWaiters(NAME, 2);
         TestCell.await(first.release());
         assertFalse(writer.isComplete());
@@ -64,13 +64,13 @@ class SharedLockTest extends CellTest {
     void aDeadReaderBlocksWritersOnlyForItsLeaseAndACancelledWriterNobody() {
         Vertx process = Vertx.vertx();
         HeldLock dead = TestCell.await(
-                SharedLock.of(mortalSession(process), NAME).read().acquire());
+                SharedLock.of(mortalSession(process), NAME).read().acquireAsync());
         LockRequest cancelled = lock().write().request(LockOptions.exclusive());
         awaitWaiters(NAME, 1);
         TestCell.await(cancelled.cancel());
         TestCell.failure(CancellationException.class, cancelled.held());
-        HeldLock reader = TestCell.await(lock().read().tryAcquire());
-        Future<HeldLock> writer = lock().write().acquire();
+        HeldLock reader = TestCell.await(lock().read().tryAcquireAsync());
+        Future<HeldLock> writer = lock().write().acquireAsync();
         TestCell.await(process.close());
         TestCell.await(reader.release());
         assertTrue(TestCell.await(writer).isHeld());
@@ -81,28 +81,29 @@ class SharedLockTest extends CellTest {
     void readersOfOneSessionReadTogetherUntilTheLastHasFinished() {
         SharedLock shared = lock();
         List<Future<HeldLock>> readers = IntStream.range(0, 100)
-                .mapToObj(i ->
-                        i % 2 == 0 ? shared.read().tryAcquire() : shared.read().acquire())
+                .mapToObj(i -> i % 2 == 0
+                        ? shared.read().tryAcquireAsync()
+                        : shared.read().acquireAsync())
                 .toList();
         TestCell.await(Future.all(readers));
         readers.stream().skip(1).forEach(reader -> reader.result().close());
         assertTrue(readers.get(0).result().isHeld());
         assertFalse(readers.get(1).result().isHeld());
-        TestCell.failure(LockHeldException.class, lock().write().tryAcquire());
+        TestCell.failure(LockHeldException.class, lock().write().tryAcquireAsync());
         readers.get(0).result().close();
-        assertTrue(TestCell.await(lock().write().tryAcquire()).isHeld());
+        assertTrue(TestCell.await(lock().write().tryAcquireAsync()).isHeld());
     }
 
     @Test
     void aReaderOfTheSameSessionOvertakesNoWriterButItsActorMayReadAgain() {
         SharedLock shared = lock();
         LockOptions report = LockOptions.shared().withActor("report");
-        HeldLock first = TestCell.await(shared.read().acquire(report));
-        Future<HeldLock> writer = lock().write().acquire();
+        HeldLock first = TestCell.await(shared.read().acquireAsync(report));
+        Future<HeldLock> writer = lock().write().acquireAsync();
         awaitWaiters(NAME, 1);
-        Future<HeldLock> late = shared.read().acquire();
-        TestCell.failure(LockHeldException.class, shared.read().tryAcquire());
-        TestCell.await(shared.read().acquire(report)).close();
+        Future<HeldLock> late = shared.read().acquireAsync();
+        TestCell.failure(LockHeldException.class, shared.read().tryAcquireAsync());
+        TestCell.await(shared.read().acquireAsync(report)).close();
         first.close();
         HeldLock written = TestCell.await(writer);
         assertFalse(late.isComplete());
@@ -119,7 +120,7 @@ class SharedLockTest extends CellTest {
                     for (int round = 0; round < 8; round++) {
                         SharedLock table = SharedLock.of(sessions.get(thread % 2), NAME + random.nextInt(3));
                         SharedLock.View view = random.nextInt(3) == 0 ? table.read() : table.write();
-                        (thread < 8 ? view.hold() : view.acquire().await()).release();
+                        (thread < 8 ? view.hold() : view.acquireAsync().await()).release();
                     }
                     return true;
                 })
@@ -160,10 +161,10 @@ class SharedLockTest extends CellTest {
         LockOptions task = LockOptions.exclusive().withActor("task");
         SharedLock.of(mine, NAME + 3).write().hold();
         HeldLock first = SharedLock.of(mine, NAME).read().hold();
-        TestCell.await(SharedLock.of(mine, NAME).read().acquire());
+        TestCell.await(SharedLock.of(mine, NAME).read().acquireAsync());
         first.close();
         SharedLock.of(theirs, NAME + 2).write().hold(task);
-        SharedLock.of(theirs, NAME).write().acquire(task);
+        SharedLock.of(theirs, NAME).write().acquireAsync(task);
         awaitWaiters(NAME, 1);
 
         LockOptions briefly = LockOptions.exclusive().waitAtMost(Duration.ofMillis(100));
@@ -177,10 +178,10 @@ class SharedLockTest extends CellTest {
         Session mine = session(12_000);
         SharedLock table = SharedLock.of(mine, NAME);
         HeldLock outer = table.read().hold();
-        TestCell.await(SharedLock.of(mine, NAME + 2).read().acquire());
+        TestCell.await(SharedLock.of(mine, NAME + 2).read().acquireAsync());
         SharedLock.of(mine, NAME + 2).read().hold().close();
         SharedLock.of(mine, NAME + 3).write().hold().close();
-        lock().write().acquire();
+        lock().write().acquireAsync();
         awaitWaiters(NAME, 1);
 
         LockOptions atOnce = LockOptions.exclusive().waitAtMost(Duration.ZERO);
@@ -197,8 +198,8 @@ class SharedLockTest extends CellTest {
     void allReadersOfASessionHearOfTheLoss() {
         SharedLock shared = lock();
         List<HeldLock> readers = List.of(
-                TestCell.await(shared.read().acquire()),
-                TestCell.await(shared.read().acquire()));
+                TestCell.await(shared.read().acquireAsync()),
+                TestCell.await(shared.read().acquireAsync()));
         List<LockServiceException> losses = new CopyOnWriteArrayList<>();
         readers.forEach(reader -> reader.onLost(losses::add));
         readers.get(0).session().close();

@@ -20,12 +20,12 @@ class WaitForOneselfTest {
 
     @Test
     void aReaderThatWantsToWriteIsRefusedBecauseItWouldWaitForItself() {
-        HeldLock reading = fixture.now(table.read().acquire(IMPORT));
-        Future<HeldLock> writing = table.write().acquire(IMPORT);
+        HeldLock reading = fixture.now(table.read().acquireAsync(IMPORT));
+        Future<HeldLock> writing = table.write().acquireAsync(IMPORT);
         assertEquals(
                 "deadlock",
                 ClientFixture.failure(LockServiceException.class, writing).code());
-        Future<HeldLock> patient = table.write().acquire(IMPORT.waitAtMost(Duration.ofSeconds(5)));
+        Future<HeldLock> patient = table.write().acquireAsync(IMPORT.waitAtMost(Duration.ofSeconds(5)));
         fixture.time.advanceMs(4_000);
         assertFalse(patient.isComplete(), "another thread may release it in time");
         fixture.now(reading.release());
@@ -35,12 +35,12 @@ class WaitForOneselfTest {
     @Test
     void requestsWithoutAnActorAreTasksOfTheirOwn() {
         Session other = fixture.session(fixture.client());
-        HeldLock first = fixture.now(table.write().acquire());
+        HeldLock first = fixture.now(table.write().acquireAsync());
         HeldLock second =
-                fixture.now(SharedLock.of(other, "/ls/local/index").write().acquire());
-        Future<HeldLock> third = SharedLock.of(other, table.name()).read().acquire();
+                fixture.now(SharedLock.of(other, "/ls/local/index").write().acquireAsync());
+        Future<HeldLock> third = SharedLock.of(other, table.name()).read().acquireAsync();
         Future<HeldLock> fourth =
-                SharedLock.of(first.session(), second.name()).write().acquire();
+                SharedLock.of(first.session(), second.name()).write().acquireAsync();
         fixture.time.advanceMs(1_000);
         first.release();
         second.release();
@@ -49,9 +49,10 @@ class WaitForOneselfTest {
 
     @Test
     void aRequestOfAnotherActorWaits() {
-        HeldLock reading = fixture.now(table.read().acquire(IMPORT));
-        Future<HeldLock> other = table.write().acquire(LockOptions.exclusive().withActor("export"));
-        Future<HeldLock> unnamed = table.write().acquire();
+        HeldLock reading = fixture.now(table.read().acquireAsync(IMPORT));
+        Future<HeldLock> other =
+                table.write().acquireAsync(LockOptions.exclusive().withActor("export"));
+        Future<HeldLock> unnamed = table.write().acquireAsync();
         fixture.time.advanceMs(60_000);
         assertFalse(other.isComplete() || unnamed.isComplete());
         fixture.now(reading.release());

@@ -70,7 +70,7 @@ class ClientMetricsTest {
         Session session = fixture.session(client);
         fixture.time.advanceMs(20_000);
         assertTrue(times("keepalive", "outcome", "done") >= 4);
-        HeldLock lock = fixture.now(DistributedLock.of(session).acquire("/ls/local/x", LockOptions.exclusive()));
+        HeldLock lock = fixture.now(DistributedLock.of(session).acquireAsync("/ls/local/x", LockOptions.exclusive()));
         assertEquals(1, gauge("locks.held"));
         fixture.time.advanceMs(5_000);
         fixture.now(lock.release());
@@ -94,7 +94,7 @@ class ClientMetricsTest {
     @Test
     void aLockThatIsLostIsCountedAsLost() {
         Session session = fixture.session(client);
-        fixture.now(DistributedLock.of(session).acquire("/ls/local/x", LockOptions.exclusive()));
+        fixture.now(DistributedLock.of(session).acquireAsync("/ls/local/x", LockOptions.exclusive()));
         fixture.now(session.close());
         assertEquals(1, times("locks.hold", "end", "lost"));
         assertEquals(0, gauge("locks.held"));

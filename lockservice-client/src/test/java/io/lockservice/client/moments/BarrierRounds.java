@@ -27,7 +27,7 @@ final class BarrierRounds implements Rounds {
                             .eventually(() -> open(program, barrier)));
         }
         Stat before = world.cell.stat(NAME);
-        Waiting<Void> waiting = barrier.await();
+        Waiting<Void> waiting = barrier.whenOpen();
         program.exposeTo(Kind.CANCEL, waiting.future(), () -> program.watch("cancelling", waiting.cancel()));
         return program.watchEndless("waiting at the barrier", waiting.future()).onSuccess(passed -> {
             Stat now = world.cell.stat(NAME);

@@ -33,7 +33,7 @@ final class DoubleBarrierRounds implements Rounds {
         return program.session()
                 .compose(session -> {
                     Waiting<Pass> entering =
-                            DistributedDoubleBarrier.of(session, NAME, MEMBERS).enter();
+                            DistributedDoubleBarrier.of(session, NAME, MEMBERS).enterAsync();
                     Runnable cancel = () -> program.watch("cancelling", entering.cancel());
                     program.exposeTo(Kind.CANCEL, entering.future(), cancel);
                     program.machine.after(30_000, cancel);
@@ -48,7 +48,7 @@ final class DoubleBarrierRounds implements Rounds {
     }
 
     private static Future<Void> leave(Program program, Pass pass) {
-        Waiting<Void> leaving = pass.leave();
+        Waiting<Void> leaving = pass.leaveAsync();
         program.exposeTo(Kind.CANCEL, leaving.future(), () -> program.watch("cancelling", leaving.cancel()));
         return program.watchEndless("leaving", leaving.future());
     }

@@ -113,7 +113,7 @@ final class ElectionRounds implements Rounds {
             terms.follow(latch);
         }
         latch.start();
-        program.watchEndless("waiting at the latch", latch.await());
+        program.watchEndless("waiting at the latch", latch.whenLeader());
         return new Candidacy(latch::resign, latch::close, latch::shutdown);
     }
 }

@@ -35,7 +35,7 @@ final class HandleRounds implements Rounds {
 
     private static Future<?> use(Program program, String strand, Handle handle) {
         LockOptions options = LockRounds.options(program.dice).withActor(strand);
-        Future<HeldLock> held = cancellable(program, handle.acquire(options));
+        Future<HeldLock> held = cancellable(program, handle.acquireAsync(options));
         return (options.waitTime() == null ? program.watchEndless("locking", held) : program.watch("locking", held))
                 .compose(lock -> {
                     program.world.beliefs.lock(program.name, lock);

@@ -25,7 +25,7 @@ final class Terms {
     /** For a latch without listeners, which gets no calls: the program asks it and waits for it. */
     void follow(LeaderLatch latch) {
         leads = latch::hasLeadership;
-        latch.await().onSuccess(this::believe);
+        latch.whenLeader().onSuccess(this::believe);
     }
 
     private void believe(Leadership leadership) {

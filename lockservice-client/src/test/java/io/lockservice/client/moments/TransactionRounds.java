@@ -37,10 +37,10 @@ final class TransactionRounds implements Rounds {
         List<String> names = List.of(name(dice.between(2, 3)), name(1));
         if (dice.percent(30)) {
             return DistributedLock.of(session)
-                    .acquireAll(names, LockRounds.options(dice).withMode(mode(dice)))
+                    .acquireAllAsync(names, LockRounds.options(dice).withMode(mode(dice)))
                     .map(HeldLocks::all);
         } else if (dice.percent(20)) {
-            return DistributedLock.of(session).tryAcquireAll(names).map(HeldLocks::all);
+            return DistributedLock.of(session).tryAcquireAllAsync(names).map(HeldLocks::all);
         }
         List<Step<HeldLock>> then =
                 names.stream().map(name -> LockSteps.acquire(name, mode(dice))).toList();

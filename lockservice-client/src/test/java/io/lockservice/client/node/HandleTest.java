@@ -98,8 +98,9 @@ class HandleTest {
     @Test
     void theSequencerOfAHandleIsSentWithWritesOnly() {
         Handle handle = open(ALL);
-        String sequencer =
-                fixture.now(handle.acquire(LockOptions.exclusive()).future()).sequencer();
+        String sequencer = fixture.now(
+                        handle.acquireAsync(LockOptions.exclusive()).future())
+                .sequencer();
         handle.setSequencer(sequencer);
         fixture.now(handle.setContents(bytes("2")).future());
         fixture.now(handle.getStat().future());
@@ -118,7 +119,7 @@ class HandleTest {
         handle.poison();
         assertEquals("handle-poisoned", code(underWay));
         assertEquals("handle-poisoned", code(handle.setContents(bytes("2"))));
-        assertEquals("handle-poisoned", code(handle.tryAcquire(LockOptions.exclusive())));
+        assertEquals("handle-poisoned", code(handle.tryAcquireAsync(LockOptions.exclusive())));
         assertEquals(0, fixture.network.calls(HttpMethod.DELETE, "/v1/handles").size());
         int sent = fixture.network.calls(HttpMethod.GET, "/v1/nodes").size();
         fixture.time.advanceMs(30_000);
@@ -156,7 +157,7 @@ class HandleTest {
         ClientFixture.failure(SessionExpiredException.class, handle.getStat().future());
         ClientFixture.failure(
                 SessionExpiredException.class,
-                handle.acquire(LockOptions.exclusive()).future());
+                handle.acquireAsync(LockOptions.exclusive()).future());
         assertEquals("1", fixture.cell.text(NAME));
         assertTrue(handle.close().succeeded());
     }
@@ -164,17 +165,18 @@ class HandleTest {
     @Test
     void aLockThatIsAcquiredThroughAHandleBelongsToTheSession() {
         Handle handle = open(ALL);
-        HeldLock lock = fixture.now(handle.acquire(LockOptions.exclusive()).future());
+        HeldLock lock = fixture.now(handle.acquireAsync(LockOptions.exclusive()).future());
         Call asked = fixture.network.calls(HttpMethod.PUT, "/v1/locks").get(0);
         assertTrue(asked.path().endsWith("?handle=" + handle.id()), asked.path());
-        assertTrue(lock == fixture.now(handle.acquire(LockOptions.exclusive()).future()), "held already");
+        assertTrue(
+                lock == fixture.now(handle.acquireAsync(LockOptions.exclusive()).future()), "held already");
         assertEquals(lock.sequencer(), fixture.now(handle.getSequencer().future()));
         assertTrue(fixture.now(handle.checkSequencer(lock.sequencer()).future()));
         fixture.now(handle.close());
         assertTrue(lock.isHeld());
         Handle other = fixture.now(
                 Handle.open(fixture.session(fixture.client()), NAME, ALL).future());
-        Pending<HeldLock> refused = other.tryAcquire(LockOptions.exclusive());
+        Pending<HeldLock> refused = other.tryAcquireAsync(LockOptions.exclusive());
         fixture.time.advanceMs(100);
         ClientFixture.failure(LockHeldException.class, refused.future());
     }
@@ -184,7 +186,7 @@ class HandleTest {
         Handle handle = open(ALL);
         assertEquals("not-held", code(handle.release()));
         assertEquals("not-held", code(handle.getSequencer()));
-        fixture.now(handle.acquire(LockOptions.exclusive()).future());
+        fixture.now(handle.acquireAsync(LockOptions.exclusive()).future());
         fixture.now(handle.release().future());
         assertEquals(null, fixture.cell.holder(NAME));
         assertEquals("not-held", code(handle.release()));
@@ -192,9 +194,9 @@ class HandleTest {
 
     @Test
     void anAcquisitionThatIsCancelledGivesUpItsPlace() {
-        fixture.now(DistributedLock.of(fixture.session(fixture.client())).acquire(NAME, LockOptions.exclusive()));
+        fixture.now(DistributedLock.of(fixture.session(fixture.client())).acquireAsync(NAME, LockOptions.exclusive()));
         Handle handle = open(ALL);
-        Pending<HeldLock> waiting = handle.acquire(LockOptions.exclusive());
+        Pending<HeldLock> waiting = handle.acquireAsync(LockOptions.exclusive());
         fixture.time.advanceMs(100);
         assertEquals(List.of(session.id()), fixture.cell.waiters(NAME));
         waiting.cancel();
@@ -217,7 +219,7 @@ class HandleTest {
                     calls.get(0).cancel();
                 }
             });
-            turn(context, () -> calls.add(handle.acquire(LockOptions.exclusive())));
+            turn(context, () -> calls.add(handle.acquireAsync(LockOptions.exclusive())));
             for (int i = 0; i < 10; i++) {
                 turn(context, () -> fixture.time.advanceMs(100));
             }
@@ -307,11 +309,11 @@ class HandleTest {
     @Test
     void acquiringAgainInJeopardyWaitsAndIsTheSameHold() {
         Handle handle = open(ALL);
-        HeldLock lock = fixture.now(handle.acquire(LockOptions.exclusive()).future());
+        HeldLock lock = fixture.now(handle.acquireAsync(LockOptions.exclusive()).future());
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(20_000);
         assertFalse(lock.isHeld());
-        Pending<HeldLock> again = handle.acquire(LockOptions.exclusive());
+        Pending<HeldLock> again = handle.acquireAsync(LockOptions.exclusive());
         fixture.time.advanceMs(11_000);
         assertFalse(again.future().isComplete(), "longer than an operation is tried");
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
@@ -327,11 +329,11 @@ class HandleTest {
     @ValueSource(ints = {0, 1_000, 15_000})
     void acquiringAgainInJeopardyHasTheGivenTimeLimit(int waitMs) {
         Handle handle = open(ALL);
-        fixture.now(handle.acquire(LockOptions.exclusive()).future());
+        fixture.now(handle.acquireAsync(LockOptions.exclusive()).future());
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.time.advanceMs(12_000);
         LockOptions limited = LockOptions.exclusive().waitAtMost(Duration.ofMillis(waitMs));
-        Pending<HeldLock> again = handle.acquire(limited);
+        Pending<HeldLock> again = handle.acquireAsync(limited);
         fixture.time.advanceMs(waitMs + 1);
         ClientFixture.failure(LockHeldException.class, again.future());
     }
@@ -339,14 +341,14 @@ class HandleTest {
     @Test
     void afterALossInJeopardyOnlyTheRestOfTheWaitIsLeft() {
         Handle handle = open(ALL);
-        fixture.now(handle.acquire(LockOptions.exclusive()).future());
+        fixture.now(handle.acquireAsync(LockOptions.exclusive()).future());
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(12_000);
         fixture.cell.forceRelease(NAME);
         Session theirs = fixture.session(fixture.client());
-        fixture.now(DistributedLock.of(theirs).acquire(NAME, LockOptions.exclusive()));
+        fixture.now(DistributedLock.of(theirs).acquireAsync(NAME, LockOptions.exclusive()));
         LockOptions limited = LockOptions.exclusive().waitAtMost(Duration.ofSeconds(10));
-        Pending<HeldLock> again = handle.acquire(limited);
+        Pending<HeldLock> again = handle.acquireAsync(limited);
         fixture.time.advanceMs(6_000);
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(4_500);
@@ -356,10 +358,10 @@ class HandleTest {
     @Test
     void aReleaseInJeopardyCancelsAcquiringAgain() {
         Handle handle = open(ALL);
-        fixture.now(handle.acquire(LockOptions.exclusive()).future());
+        fixture.now(handle.acquireAsync(LockOptions.exclusive()).future());
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.time.advanceMs(10_500);
-        Pending<HeldLock> again = handle.acquire(LockOptions.exclusive());
+        Pending<HeldLock> again = handle.acquireAsync(LockOptions.exclusive());
         handle.release();
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(60_000);
@@ -370,11 +372,11 @@ class HandleTest {
     @Test
     void aLockThatWasLostInJeopardyIsAcquiredAgain() {
         Handle handle = open(ALL);
-        HeldLock lost = fixture.now(handle.acquire(LockOptions.exclusive()).future());
+        HeldLock lost = fixture.now(handle.acquireAsync(LockOptions.exclusive()).future());
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.time.advanceMs(10_500);
-        Pending<HeldLock> again = handle.acquire(LockOptions.exclusive());
-        Pending<HeldLock> cancelled = handle.acquire(LockOptions.exclusive());
+        Pending<HeldLock> again = handle.acquireAsync(LockOptions.exclusive());
+        Pending<HeldLock> cancelled = handle.acquireAsync(LockOptions.exclusive());
         cancelled.cancel();
         fixture.cell.forceRelease(NAME);
         fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);

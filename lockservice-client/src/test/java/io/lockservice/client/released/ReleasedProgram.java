@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** Uses files, events, locks and services by the first release's API alone, and reports what it sees. */
+@SuppressWarnings("deprecation") // It stands for a program that was written against a release.
 public final class ReleasedProgram implements BiFunction<String[], Boolean, List<String>> {
     /** What it must see. */
     public static final List<String> EXPECTED = List.of(

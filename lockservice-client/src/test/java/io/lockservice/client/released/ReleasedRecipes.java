@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
 
 /** Uses a semaphore and barriers by the first release's API alone. A step returns its result, or the code of its failure. */
+@SuppressWarnings("deprecation") // It stands for a program that was written against a release.
 public final class ReleasedRecipes implements BiFunction<String, Integer, CompletableFuture<String>>, AutoCloseable {
     private final LockServiceClient client;
     private final Session session;

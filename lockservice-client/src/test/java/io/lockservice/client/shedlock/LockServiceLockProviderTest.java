@@ -48,7 +48,7 @@ class LockServiceLockProviderTest extends CellTest {
     /** A request of another client. The cell grants it when the lock is free, which the tests wait for. */
     private Future<HeldLock> waiting(String name) {
         return client().openSession(SessionOptions.named("waiting"))
-                .compose(session -> DistributedLock.of(session).acquire(name, LockOptions.exclusive()));
+                .compose(session -> DistributedLock.of(session).acquireAsync(name, LockOptions.exclusive()));
     }
 
     private void force(LockServiceLockProvider provider) {

@@ -43,7 +43,7 @@ final class EndingProgram implements Candidate {
     private void run(String name) throws InterruptedException {
         if (where.equals("handler")) {
             client.openSession(SESSION)
-                    .compose(session -> DistributedLock.of(session).acquire(name, LockOptions.exclusive()))
+                    .compose(session -> DistributedLock.of(session).acquireAsync(name, LockOptions.exclusive()))
                     .onSuccess(lock -> client.loop().after(1, () -> {
                         client.close();
                         endMain();

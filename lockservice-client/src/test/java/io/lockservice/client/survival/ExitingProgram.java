@@ -41,7 +41,8 @@ final class ExitingProgram {
                         Vertx.vertx(), client, ExitTest.NAME, ExitingVerticle::new, new DeploymentOptions(), options);
             case "onLost" ->
                 client.openSession(SESSION)
-                        .compose(session -> DistributedLock.of(session).acquire(ExitTest.NAME, LockOptions.exclusive()))
+                        .compose(session ->
+                                DistributedLock.of(session).acquireAsync(ExitTest.NAME, LockOptions.exclusive()))
                         .onSuccess(lock -> {
                             lock.onLost(reason -> System.exit(1));
                             System.out.println("ready");

@@ -22,8 +22,8 @@ class HangingListenerTest extends CellTest {
     @Test
     void theCellLearnsOfACloseAlthoughAListenerHangs() {
         Session session = session(LEASE_MS);
-        HeldLock first = await(DistributedLock.of(session).acquire(NAME, LockOptions.exclusive()));
-        Future<HeldLock> next = DistributedLock.of(session(LEASE_MS)).acquire(NAME, LockOptions.exclusive());
+        HeldLock first = await(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
+        Future<HeldLock> next = DistributedLock.of(session(LEASE_MS)).acquireAsync(NAME, LockOptions.exclusive());
         awaitWaiters(NAME, 1);
         CompletableFuture<Boolean> goOn = new CompletableFuture<>();
         session.addListener(new SessionListener() {

@@ -99,7 +99,7 @@ final class LateTokenTest {
     @ParameterizedTest
     @ValueSource(strings = {"unauthenticated", "permission-denied", "quota-exceeded", "bad-request", "of-a-newer-cell"})
     void aReleaseOutlastsEveryRefusalAndSaysWhyOnce(String code) {
-        HeldLock lock = fixture.now(locks.acquire(NAME, LockOptions.exclusive()));
+        HeldLock lock = fixture.now(locks.acquireAsync(NAME, LockOptions.exclusive()));
         refuse(
                 call -> call.method().equals(HttpMethod.DELETE),
                 ScriptedNetwork.refusal(code.equals("unauthenticated") ? 401 : 403, code));
@@ -119,8 +119,8 @@ final class LateTokenTest {
     @Test
     void aWaitWithoutALimitGoesOn() {
         DistributedLock others = DistributedLock.of(fixture.session(fixture.client()));
-        HeldLock theirs = fixture.now(others.acquire(NAME, LockOptions.exclusive()));
-        Future<HeldLock> waiting = locks.acquire(NAME, LockOptions.exclusive());
+        HeldLock theirs = fixture.now(others.acquireAsync(NAME, LockOptions.exclusive()));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, LockOptions.exclusive());
         fixture.time.advanceMs(1_000);
         tokenExpires();
         fixture.time.advanceMs(120_000);
@@ -134,8 +134,8 @@ final class LateTokenTest {
     @Test
     void aWaitWhosePlaceWasWithdrawnJoinsTheQueueAgain() {
         DistributedLock others = DistributedLock.of(fixture.session(fixture.client()));
-        HeldLock theirs = fixture.now(others.acquire(NAME, LockOptions.exclusive()));
-        Future<HeldLock> waiting = locks.acquire(NAME, LockOptions.exclusive());
+        HeldLock theirs = fixture.now(others.acquireAsync(NAME, LockOptions.exclusive()));
+        Future<HeldLock> waiting = locks.acquireAsync(NAME, LockOptions.exclusive());
         fixture.time.advanceMs(1_000);
         List<Call> polls = fixture.network.calls(HttpMethod.PUT, "/v1/locks" + NAME);
         String key = polls.get(polls.size() - 1).headers().get("Idempotency-Key");
@@ -161,7 +161,7 @@ final class LateTokenTest {
 
     @Test
     void closingASessionOutlastsTheGap() {
-        fixture.now(locks.acquire(NAME, LockOptions.exclusive()));
+        fixture.now(locks.acquireAsync(NAME, LockOptions.exclusive()));
         tokenExpires();
         session.close();
         fixture.time.advanceMs(60_000);
@@ -173,7 +173,7 @@ final class LateTokenTest {
     @Test
     void aLockThatIsLostForItsTokenSaysSo() {
         List<LockServiceException> losses = new ArrayList<>();
-        fixture.now(locks.acquire(NAME, LockOptions.exclusive())).onLost(losses::add);
+        fixture.now(locks.acquireAsync(NAME, LockOptions.exclusive())).onLost(losses::add);
         tokenExpires();
         fixture.time.advanceMs(800_000);
         assertTrue(losses.get(0).detail().contains("unauthenticated: the test says so"), losses::toString);

@@ -96,7 +96,7 @@ class LeaderChangesTest extends CellTest {
         if (stopping) {
             return Future.succeededFuture();
         }
-        return locks.acquire("/ls/test/contended", LockOptions.exclusive())
+        return locks.acquireAsync("/ls/test/contended", LockOptions.exclusive())
                 .compose(lock -> {
                     tokens.add(lock.token());
                     return lock.release();

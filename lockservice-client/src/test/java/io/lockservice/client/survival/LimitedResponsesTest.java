@@ -74,11 +74,11 @@ class LimitedResponsesTest {
         ingress.limitResponses(TIMEOUT_MS, isAnnounced);
         String name = "/ls/local/limited/lock";
         HeldLock before = LockServiceCell.await(
-                DistributedLock.of(cell.session("before")).acquire(name, LockOptions.exclusive()));
+                DistributedLock.of(cell.session("before")).acquireAsync(name, LockOptions.exclusive()));
         Session session = LockServiceCell.await(behindIt.openSession(SessionOptions.named("behind the proxy")));
         SessionStates told = new SessionStates();
         session.addListener(told);
-        Future<HeldLock> waiting = DistributedLock.of(session).acquire(name, LockOptions.exclusive());
+        Future<HeldLock> waiting = DistributedLock.of(session).acquireAsync(name, LockOptions.exclusive());
         for (int polls = 0; polls < 4; polls++) {
             ingress.awaitForwarded("/v1/locks");
         }

@@ -89,7 +89,7 @@ class MovedReplicaTest extends CellTest {
         LockServiceClient client = closing(LockServiceClient.connect(
                 ClientOptions.of("http://" + HOST + ":" + port).vertx(resolving).followLeader(false)));
         Session session = TestCell.await(client.openSession(SessionOptions.named("finder")));
-        TestCell.await(DistributedLock.of(session).acquire("/ls/test/kept", LockOptions.exclusive()));
+        TestCell.await(DistributedLock.of(session).acquireAsync("/ls/test/kept", LockOptions.exclusive()));
         TestCell.await(before.close());
         connections.forEach(NetSocket::close);
         says("127.0.0.2");

@@ -39,7 +39,7 @@ class OthersOfTheSessionTest {
     /** The recipe listens from now on, if it does. */
     @BeforeEach
     void useARecipe(Session session) {
-        LockServiceCell.await(DistributedLock.of(session).acquire("/ls/local/other", EXCLUSIVE));
+        LockServiceCell.await(DistributedLock.of(session).acquireAsync("/ls/local/other", EXCLUSIVE));
         LockServiceCell.await(
                 session.execute(Operation.put("/v1/nodes/ls/local/app").json(new JsonObject().put("parents", true))));
     }
@@ -52,7 +52,7 @@ class OthersOfTheSessionTest {
         // The cell answers this after everything that the holder's client sent because of the event.
         LockServiceCell.await(holder.execute(Operation.get("/v1/cell")));
         LockHeldException held = TestCell.failure(
-                LockHeldException.class, DistributedLock.of(other).tryAcquire(name, EXCLUSIVE));
+                LockHeldException.class, DistributedLock.of(other).tryAcquireAsync(name, EXCLUSIVE));
         assertEquals(holder.id(), held.holders().get(0).session());
     }
 
@@ -75,7 +75,7 @@ class OthersOfTheSessionTest {
     void aLockThatWasGrantedToAKeptPlaceStaysHeld(LockServiceCell cell, Session session) throws Exception {
         String name = "/ls/local/app/kept";
         HeldLock before =
-                LockServiceCell.await(DistributedLock.of(cell.session("before")).acquire(name, EXCLUSIVE));
+                LockServiceCell.await(DistributedLock.of(cell.session("before")).acquireAsync(name, EXCLUSIVE));
         session.addListener(new SessionListener() {
             @Override
             public void event(Session from, Event event) {

@@ -77,7 +77,8 @@ public final class Outage {
                 cell.client(name),
                 SessionOptions.named(name).withLeaseMs(leaseMs).withGraceMs(graceMs));
         session.addListener(told);
-        return LockServiceCell.await(DistributedLock.of(session).acquire("/ls/test/" + name, LockOptions.exclusive()));
+        return LockServiceCell.await(
+                DistributedLock.of(session).acquireAsync("/ls/test/" + name, LockOptions.exclusive()));
     }
 
     private static final class Told implements SessionListener {

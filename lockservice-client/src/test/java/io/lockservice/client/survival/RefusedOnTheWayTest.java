@@ -54,7 +54,7 @@ class RefusedOnTheWayTest {
 
     private HeldLock acquired(Session session) {
         LockOptions patient = LockOptions.exclusive().waitAtMost(Duration.ofSeconds(PATIENCE_SECONDS));
-        return LockServiceCell.await(DistributedLock.of(session).acquire(NAME, patient));
+        return LockServiceCell.await(DistributedLock.of(session).acquireAsync(NAME, patient));
     }
 
     private Session session() {

@@ -78,7 +78,7 @@ class ReplacedCellTest {
         new Idle(true);
         new Idle(false);
         Session session = await(new Idle(true).client.openSession(SessionOptions.named("holder")));
-        HeldLock lock = await(DistributedLock.of(session).acquire("/ls/test/kept", LockOptions.exclusive()));
+        HeldLock lock = await(DistributedLock.of(session).acquireAsync("/ls/test/kept", LockOptions.exclusive()));
 
         replace(1, 2);
         replace(2, 3);

@@ -155,7 +155,7 @@ class SilentCellTest {
         DistributedSemaphore permits = DistributedSemaphore.of(session, "/ls/local/app/permits", 1);
         cell.partition(client);
         PermitOptions options = PermitOptions.defaults().waitAtMost(Duration.ofMillis(100));
-        TestCell.failure(LockHeldException.class, permits.acquire(options));
+        TestCell.failure(LockHeldException.class, permits.acquireAsync(options));
     }
 
     @Test
@@ -165,10 +165,10 @@ class SilentCellTest {
                 OpenOptions.forModes(HandleMode.READ, HandleMode.LOCK).creating(OpenOptions.Creation.file(new byte[0]));
         Handle handle =
                 LockServiceCell.await(Handle.open(session, FILE, options).future());
-        HeldLock lock =
-                LockServiceCell.await(handle.acquire(LockOptions.exclusive()).future());
+        HeldLock lock = LockServiceCell.await(
+                handle.acquireAsync(LockOptions.exclusive()).future());
         silence(cell, session);
-        Future<HeldLock> again = handle.acquire(LockOptions.exclusive()).future();
+        Future<HeldLock> again = handle.acquireAsync(LockOptions.exclusive()).future();
         assertFalse(again.isComplete());
         cell.heal(client);
         assertSame(lock, LockServiceCell.await(again));

@@ -56,7 +56,7 @@ class StoppedProcessTest extends CellTest {
         candidate.signal("STOP");
         LockServiceClient other = client();
         HeldLock lock = TestCell.await(other.openSession(SessionOptions.named("other"))
-                .compose(session -> DistributedLock.of(session).acquire(ELECTION, LockOptions.exclusive())));
+                .compose(session -> DistributedLock.of(session).acquireAsync(ELECTION, LockOptions.exclusive())));
         assertTrue(lock.token() > token);
         guard.admit(ELECTION, lock.token());
         // Its pipe has been empty for a while, so all later lines are printed after it continues.

@@ -42,7 +42,7 @@ class ClientFaultsTest {
     }
 
     private static HeldLock acquired(Session session, String name, LockOptions options) {
-        return LockServiceCell.await(DistributedLock.of(session).acquire(name, options));
+        return LockServiceCell.await(DistributedLock.of(session).acquireAsync(name, options));
     }
 
     @Test
@@ -158,7 +158,7 @@ class ClientFaultsTest {
     void brokenConnectionsAreReplaced(LockServiceCell cell, LockServiceClient client) {
         Session waiting = cell.session(client, SessionOptions.named("waiting"));
         HeldLock held = acquired(cell.session("other"), "/ls/local/cut", LockOptions.exclusive());
-        Future<HeldLock> wait = DistributedLock.of(waiting).acquire("/ls/local/cut", LockOptions.exclusive());
+        Future<HeldLock> wait = DistributedLock.of(waiting).acquireAsync("/ls/local/cut", LockOptions.exclusive());
         LockServiceCell.await(client.execute(READ));
         cell.network(client).cut();
         LockServiceCell.await(client.execute(READ));

@@ -58,8 +58,8 @@ class LockServiceCellTest {
 
     @Test
     void aKilledLeaderIsReplacedAndComesBack() {
-        HeldLock held =
-                LockServiceCell.await(DistributedLock.of(cell.session("a")).acquire(LOCK, LockOptions.exclusive()));
+        HeldLock held = LockServiceCell.await(
+                DistributedLock.of(cell.session("a")).acquireAsync(LOCK, LockOptions.exclusive()));
         int killed = cell.killLeader();
         assertEquals(2, cell.running().size());
         serves();

@@ -66,7 +66,7 @@ class TransactionTest {
     @Test
     void eachGuardHoldsAndFails() {
         Stat stat = run(Step.write(CONFIG, ONE));
-        HeldLock lock = fixture.now(DistributedLock.of(session).acquire(APP + "/lock", LockOptions.exclusive()));
+        HeldLock lock = fixture.now(DistributedLock.of(session).acquireAsync(APP + "/lock", LockOptions.exclusive()));
         long epoch = now(Transaction.of().commit(client)).epoch();
         Session other = fixture.session(client);
         List<Guard> guards = List.of(

@@ -106,7 +106,7 @@ final class BenchLoad {
 
     private static Future<?> cycle(Session session, String name) {
         return DistributedLock.of(session)
-                .tryAcquire(name, LockOptions.exclusive())
+                .tryAcquireAsync(name, LockOptions.exclusive())
                 .compose(lock -> lock.release());
     }
 

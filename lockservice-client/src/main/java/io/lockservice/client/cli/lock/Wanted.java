@@ -19,7 +19,7 @@ interface Wanted {
 
     static Wanted lock(String name, LockOptions how) {
         return (session, waitTime) ->
-                DistributedLock.of(session).acquire(name, waitTime == null ? how : how.waitAtMost(waitTime));
+                DistributedLock.of(session).acquireAsync(name, waitTime == null ? how : how.waitAtMost(waitTime));
     }
 
     static Wanted permit(String name, int permits, LockOptions how) {
@@ -29,6 +29,6 @@ interface Wanted {
             throw CommandFailure.of(wrong);
         }
         return (session, waitTime) -> DistributedSemaphore.of(session, name, permits)
-                .acquire(new PermitOptions(waitTime, how.note(), how.lockDelayMs()));
+                .acquireAsync(new PermitOptions(waitTime, how.note(), how.lockDelayMs()));
     }
 }

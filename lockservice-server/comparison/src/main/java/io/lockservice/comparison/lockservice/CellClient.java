@@ -61,7 +61,7 @@ final class CellClient implements Client {
         held.put(
                 name,
                 DistributedLock.of(session())
-                        .acquire(DIRECTORY + name, LockOptions.exclusive())
+                        .acquireAsync(DIRECTORY + name, LockOptions.exclusive())
                         .await());
     }
 
@@ -115,7 +115,7 @@ final class CellClient implements Client {
         LeaderLatch latch = LeaderLatch.of(
                 client, DIRECTORY + election, ElectionOptions.named("candidate").withSession(options("candidate")));
         latch.start();
-        latch.await().await();
+        latch.whenLeader().await();
     }
 
     @Override
