@@ -30,9 +30,10 @@ class TestingExampleTest {
             DistributedLock locksOfA =
                     DistributedLock.of(cell.session(a, SessionOptions.named("a").withLeaseMs(1_000)));
             DistributedLock locksOfB = DistributedLock.of(cell.session(b, SessionOptions.named("b")));
-            HeldLock first = LockServiceCell.await(locksOfA.acquire("/ls/local/app/job", LockOptions.exclusive()));
+            HeldLock first = LockServiceCell.await(locksOfA.acquireAsync("/ls/local/app/job", LockOptions.exclusive()));
             cell.pause(a, Duration.ofMinutes(1));
-            HeldLock second = LockServiceCell.await(locksOfB.acquire("/ls/local/app/job", LockOptions.exclusive()));
+            HeldLock second =
+                    LockServiceCell.await(locksOfB.acquireAsync("/ls/local/app/job", LockOptions.exclusive()));
             assertFalse(first.isHeld());
             assertTrue(second.token() > first.token());
             cell.resume(a);
@@ -58,13 +59,13 @@ class TestingExampleTest {
         try (LockServiceCell cell = LockServiceCell.builder().replicas(1).start()) {
             Session session = cell.session("dying");
             LockOptions delayed = LockOptions.exclusive().withLockDelayMs(10_000);
-            LockServiceCell.await(DistributedLock.of(session).acquire("/ls/local/app/job", delayed));
+            LockServiceCell.await(DistributedLock.of(session).acquireAsync("/ls/local/app/job", delayed));
             cell.expire(session);
             assertEquals(Session.State.EXPIRED, session.state());
             LockServiceException refused = assertThrows(
                     LockServiceException.class,
                     () -> LockServiceCell.await(DistributedLock.of(cell.session("next"))
-                            .tryAcquire("/ls/local/app/job", LockOptions.exclusive())));
+                            .tryAcquireAsync("/ls/local/app/job", LockOptions.exclusive())));
             assertEquals("lock-delayed", refused.code());
         }
     }

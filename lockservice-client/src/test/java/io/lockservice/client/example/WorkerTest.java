@@ -16,7 +16,7 @@ class WorkerTest {
     @Test
     void aLockOutlivesTheLeader(LockServiceCell cell, Session session) {
         HeldLock lock = LockServiceCell.await(
-                DistributedLock.of(session).acquire("/ls/local/app/job", LockOptions.exclusive()));
+                DistributedLock.of(session).acquireAsync("/ls/local/app/job", LockOptions.exclusive()));
         cell.killLeader();
         assertTrue(LockServiceCell.await(lock.check()));
         // The examples below fit in here.

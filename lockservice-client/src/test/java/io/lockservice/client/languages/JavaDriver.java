@@ -157,7 +157,7 @@ final class JavaDriver {
         LockOptions options = waitMs.isEmpty()
                 ? LockOptions.exclusive()
                 : LockOptions.exclusive().waitAtMost(Duration.ofMillis(Long.parseLong(waitMs)));
-        HeldLock lock = await(DistributedLock.of(session).acquire(name, options));
+        HeldLock lock = await(DistributedLock.of(session).acquireAsync(name, options));
         held = new Held(lock.token(), lock.sequencer(), lock::remainingMs, session);
         inBackground(() -> {
             while (lock.isHeld()) {
