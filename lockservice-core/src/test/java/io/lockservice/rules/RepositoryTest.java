@@ -20,6 +20,9 @@ final class RepositoryTest {
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b|@Dis" + "abled");
 
+    /** Examples with the build of their framework. HostsIT builds them. */
+    private static final List<String> ON_THEIR_OWN = List.of("micronaut", "quarkus");
+
     @Test
     void nothingIsLeftUnfinished() {
         assertNone(
@@ -97,7 +100,7 @@ final class RepositoryTest {
         assertTrue(examples.size() > 0);
         for (Path example : examples) {
             String module = example.getFileName().toString();
-            assertTrue(pom.contains("<module>" + module + "</module>"), module);
+            assertTrue(pom.contains("<module>" + module + "</module>") || ON_THEIR_OWN.contains(module), module);
             assertTrue(module.equals("tests") || index.contains("(" + module + "/README.md)"), module);
         }
     }
@@ -123,9 +126,12 @@ final class RepositoryTest {
     }
 
     private static Stream<Path> javaFiles() {
-        Stream<Path> product = Stream.of("lockservice-core", "lockservice-server", "lockservice-client")
+        Stream<Path> product = Stream.of(
+                        "lockservice-core", "lockservice-server", "lockservice-client", "lockservice-client/api")
                 .map(ROOT::resolve);
-        return Stream.concat(product, examples().stream())
+        return Stream.concat(
+                        product,
+                        examples().stream().filter(each -> ON_THEIR_OWN.stream().noneMatch(each::endsWith)))
                 .flatMap(module -> walk(module.resolve("src")))
                 .filter(file -> file.toString().endsWith(".java"));
     }

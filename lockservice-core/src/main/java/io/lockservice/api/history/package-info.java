@@ -1,5 +1,5 @@
 /** The values in requests and replies about the earlier versions of files. */
 @NullMarked
-package api.history;
+package io.lockservice.api.history;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,5 @@
 /** The earlier versions of files: which are kept, what was forgotten, and what a name held at a past moment. */
 @NullMarked
-package cell.history;
+package io.lockservice.cell.history;
 
 import org.jspecify.annotations.NullMarked;
