@@ -32,8 +32,11 @@
   <modules>
     <module>lockservice-core</module>
     <module>lockservice-server</module>
+    <module>lockservice-client/api</module>
     <module>lockservice-client</module>
     <module>lockservice-client/spring-boot-starter</module>
+    <module>lockservice-client/shaded</module>
+    <module>lockservice-client/testkit</module>
     <module>lockservice-server/zookeeper/copy</module>
     <module>docs/examples</module>
   </modules>
@@ -114,6 +117,16 @@
       <dependency>
         <groupId>io.lockservice</groupId>
         <artifactId>lockservice-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockservice</groupId>
+        <artifactId>lockservice-client-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockservice</groupId>
+        <artifactId>lockservice-client-shaded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -495,7 +508,7 @@
             <!-- As a module, the server could not use the internal classes of Vert.x that it needs. -->
             <legacyMode>true</legacyMode>
             <!-- Not for programs. Single types are marked with @hidden instead. OfferedApiTest reads this list. -->
-            <excludePackageNames>*.client.calls:*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*</excludePackageNames>
+            <excludePackageNames>*.client.calls:*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*:io.lockservice.spi:io.lockservice.testkit.isolated</excludePackageNames>
             <quiet>true</quiet>
           </configuration>
         </plugin>

@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
       <artifactId>lockservice-core</artifactId>
     </dependency>
     <dependency>

@@ -37,16 +37,22 @@
     <flatten.skip>true</flatten.skip>
   </properties>
 
-  <dependencies>
-    <dependency>
-      <groupId>io.lockservice</groupId>
-      <artifactId>lockservice-client</artifactId>
-    </dependency>
-  </dependencies>
-
   <build>
     <finalName>${project.name}</finalName>
     <plugins>
+      <!-- These two are projects of their own, which HostsIT builds. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes combine.children="append">
+              <include>micronaut/src/**/*.java</include>
+              <include>quarkus/src/**/*.java</include>
+            </includes>
+          </java>
+        </configuration>
+      </plugin>
       <!-- Each jar finds its libraries in target/lib. Copying them takes much less time than packing them into it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lockservice.spring.boot</module.name>
+    <starter.package>io.lockservice.spring.boot</starter.package>
     <!-- What this Spring Boot chooses, instead of what the client's adapters are built with. -->
     <spring-integration.version>7.0.7</spring-integration.version>
   </properties>
@@ -171,6 +172,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The shaded starter has the same files, with another package. -->
+      <resource>
+        <directory>src/main/registration</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -18,4 +18,11 @@
     <module.name>io.lockservice.example.bank</module.name>
     <runnable.main>io.lockservice.example.bank.Bank</runnable.main>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client-shaded</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -21,6 +21,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client-shaded</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>

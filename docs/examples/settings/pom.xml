@@ -18,4 +18,11 @@
     <module.name>io.lockservice.example.settings</module.name>
     <runnable.main>io.lockservice.example.settings.Settings</runnable.main>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client-shaded</artifactId>
+    </dependency>
+  </dependencies>
 </project>

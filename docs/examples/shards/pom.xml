@@ -18,4 +18,11 @@
     <module.name>io.lockservice.example.shards</module.name>
     <runnable.main>io.lockservice.example.shards.Worker</runnable.main>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client</artifactId>
+    </dependency>
+  </dependencies>
 </project>

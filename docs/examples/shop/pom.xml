@@ -21,6 +21,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>

@@ -34,7 +34,7 @@
   <dependencies>
     <dependency>
       <groupId>io.lockservice</groupId>
-      <artifactId>lockservice-spring-boot-starter</artifactId>
+      <artifactId>lockservice-spring-boot-starter-shaded</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -23,6 +23,23 @@
   <dependencies>
     <dependency>
       <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-spring-boot-starter-shaded</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
       <artifactId>lockservice-example-primary</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -18,4 +18,11 @@
     <module.name>io.lockservice.example.usernames</module.name>
     <runnable.main>io.lockservice.example.usernames.UserNames</runnable.main>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client-shaded</artifactId>
+    </dependency>
+  </dependencies>
 </project>

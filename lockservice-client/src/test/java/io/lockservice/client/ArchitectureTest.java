@@ -81,6 +81,8 @@ class ArchitectureTest {
                     "com.github.difflib..",
                     "org.bouncycastle..",
                     "javax.security.auth.x500..",
+                    "io.lockservice",
+                    "io.lockservice.spi",
                     "io.lockservice.credentials..",
                     "io.lockservice.api..",
                     "io.lockservice.text..",
@@ -125,6 +127,18 @@ class ArchitectureTest {
                     "io.smallrye.mutiny..",
                     "io.grpc",
                     "com.sun.net.httpserver..");
+
+    /** Released programs may have a class path without the jar of {@code LockService}. */
+    @ArchTest
+    static final ArchRule THE_ENTRY_POINT = only("..client.service", "io.lockservice", "io.lockservice.spi");
+
+    @ArchTest
+    static final ArchRule NOTHING_NEEDS_THE_ENTRY_POINT = noClasses()
+            .that()
+            .resideOutsideOfPackages("..client.service", "..client.stork")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("..client.service");
 
     @ArchTest
     static final ArchRule PICOCLI = only("..client.cli..", "picocli..", "..client.cli..");

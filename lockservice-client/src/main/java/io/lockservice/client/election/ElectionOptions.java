@@ -3,6 +3,7 @@ package io.lockservice.client.election;
 import io.lockservice.api.Request;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.time.Lease;
 
 /**
  * How a program takes part in an election.
@@ -13,9 +14,6 @@ import io.lockservice.client.protocol.Checked;
  *     1 s
  */
 public record ElectionOptions(SessionOptions session, String note, long stopMarginMs) {
-    private static final long MAX_DEFAULT_MARGIN_MS = 1_000;
-    private static final int MARGINS_PER_LEASE = 6;
-
     /** Checks the values. */
     public ElectionOptions {
         Checked.text("a note", note, Request.Acquire.MAX_NOTE_CHARS);
@@ -53,8 +51,6 @@ public record ElectionOptions(SessionOptions session, String note, long stopMarg
     }
 
     long marginMs(long leaseMs) {
-        return stopMarginMs > 0
-                ? Math.min(stopMarginMs, leaseMs / 2)
-                : Math.min(MAX_DEFAULT_MARGIN_MS, leaseMs / MARGINS_PER_LEASE);
+        return stopMarginMs > 0 ? Math.min(stopMarginMs, leaseMs / 2) : Lease.stopMarginMs(leaseMs);
     }
 }

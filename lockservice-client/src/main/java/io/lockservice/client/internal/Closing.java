@@ -140,6 +140,9 @@ public final class Closing {
             return Context.isOnEventLoopThread();
         }
         for (Class<?> type = Thread.currentThread().getClass(); type != null; type = type.getSuperclass()) {
+            if (type.getName().endsWith(".VertxThread")) {
+                return !isWorker(type);
+            }
             if (type.getName().endsWith(".FastThreadLocalThread")
                     || Arrays.stream(type.getInterfaces())
                             .anyMatch(each -> each.getName().equals("reactor.core.scheduler.NonBlocking"))) {
@@ -147,5 +150,14 @@ public final class Closing {
             }
         }
         return false;
+    }
+
+    /** For a thread of the host's Vert.x, whose classes the shaded client does not share. */
+    private static boolean isWorker(Class<?> vertxThread) {
+        try {
+            return (Boolean) vertxThread.getMethod("isWorker").invoke(Thread.currentThread());
+        } catch (ReflectiveOperationException unknown) {
+            return false;
+        }
     }
 }

@@ -26,7 +26,7 @@ public final class InstanceJson {
     }
 
     /** Throws {@link IllegalArgumentException} unless {@code name} is a valid name for a service or an instance. */
-    static void check(String name) {
+    public static void check(String name) {
         if (name.indexOf('/') >= 0) {
             throw new IllegalArgumentException("'" + name + "' has a slash; services and instances have plain names");
         }

@@ -3,6 +3,7 @@ package io.lockservice.client.stork;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.service.ClientProvider;
 import io.smallrye.stork.api.config.ConfigWithType;
 import io.smallrye.stork.spi.StorkInfrastructure;
 import io.vertx.core.Future;
@@ -34,10 +35,16 @@ public final class ConfiguredRegistries {
     /** The parameters that need {@code urls}. */
     private static final Set<String> ACCESS = Set.of(AUTHORITY, CERTIFICATE, KEY, TOKEN_FILE, CELL_ID);
 
+    /** The registry with the settings of {@code LockService.connect()}. */
+    private static final Key FROM_ENVIRONMENT = new Key(List.of(), DEFAULT_CLIENT, Map.of());
+
     private ConfiguredRegistries() {}
 
     private record Key(List<String> urls, String client, Map<String, String> access) {
         LockServiceClient connect() {
+            if (urls.isEmpty()) {
+                return LockServiceClient.connect(ClientProvider.defaultOptions());
+            }
             ClientOptions options =
                     ClientOptions.of(urls.toArray(String[]::new)).cellId(access.get(CELL_ID));
             if (access.containsKey(AUTHORITY)) {
@@ -67,6 +74,18 @@ public final class ConfiguredRegistries {
                 .mapEmpty();
     }
 
+    /** The same as {@link #of}, but not the registry of the environment, whose client name all programs share. */
+    static NameRegistry ofRegistrar(ConfigWithType config, String service, StorkInfrastructure infrastructure) {
+        NameRegistry found = of(config, service, infrastructure);
+        synchronized (OPEN) {
+            if (found.equals(OPEN.get(FROM_ENVIRONMENT))) {
+                throw new IllegalArgumentException("service '" + service
+                        + "': set urls, or call Stork.initialize(LockServiceInfrastructure.of(registry)) first");
+            }
+        }
+        return found;
+    }
+
     /** Returns the registry for a service's configuration. */
     static NameRegistry of(ConfigWithType config, String service, StorkInfrastructure infrastructure) {
         String urls = config.parameters().getOrDefault("urls", "");
@@ -80,17 +99,17 @@ public final class ConfiguredRegistries {
             throw new IllegalArgumentException("service '" + service + "': " + access.keySet() + " also needs urls");
         }
         if (urls.isBlank()) {
-            return infrastructure.get(NameRegistry.class, () -> {
-                throw new IllegalArgumentException("service '" + service
-                        + "': set urls, or call Stork.initialize(LockServiceInfrastructure.of(registry)) first");
-            });
+            return infrastructure.get(NameRegistry.class, () -> open(FROM_ENVIRONMENT));
         }
         List<String> all = Arrays.stream(urls.split(",", -1)).map(String::strip).toList();
         if (config.parameters().getOrDefault("client", DEFAULT_CLIENT).isBlank()) {
             throw new IllegalArgumentException(
                     "service '" + service + "': client is empty; remove it, or give it a name");
         }
-        Key key = new Key(all, config.parameters().getOrDefault("client", DEFAULT_CLIENT), access);
+        return open(new Key(all, config.parameters().getOrDefault("client", DEFAULT_CLIENT), access));
+    }
+
+    private static NameRegistry open(Key key) {
         synchronized (OPEN) {
             return OPEN.computeIfAbsent(key, wanted -> NameRegistry.of(wanted.connect(), wanted.client()));
         }

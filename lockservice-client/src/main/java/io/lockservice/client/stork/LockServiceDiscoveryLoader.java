@@ -1,5 +1,6 @@
 package io.lockservice.client.stork;
 
+import io.lockservice.client.internal.libraries.Shading;
 import io.lockservice.client.registry.NameRegistry;
 import io.smallrye.stork.api.ServiceDiscovery;
 import io.smallrye.stork.api.config.ConfigWithType;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
  *   <li>{@code tags}: selects those with all of these tags, which are separated by commas;
  *   <li>{@code secure}: {@code true} to call all instances over TLS; otherwise the metadata of each instance decide, with
  *       {@code secure=true} or a {@code scheme} of {@code https} or {@code wss};
- *   <li>{@code urls}: the URLs of the cell's replicas, separated by commas. Without them Stork must have been initialized
- *       with a {@link LockServiceInfrastructure}, whose registry is used;
+ *   <li>{@code urls}: the URLs of the cell's replicas, separated by commas. Without them, discovery uses the registry of a
+ *       {@link LockServiceInfrastructure}, or else the system properties and variables of {@code LockService.connect()};
  *   <li>{@code client}: the client name of the registry, if {@code urls} is set;
  *   <li>{@code cell-id}: the id of the only cell to use. It needs {@code urls}.
  *   <li>{@code authority}, {@code certificate}, {@code key} and {@code bearer-token-file}: files as in
@@ -42,7 +43,12 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
 
     @Override
     public String type() {
-        return TYPE;
+        return ownType();
+    }
+
+    /** Stork does not start if two loaders have the same type, so the shaded client gives way to the full one. */
+    static String ownType() {
+        return Shading.isBesideOriginal(LockServiceDiscoveryLoader.class.getName()) ? TYPE + "-shaded" : TYPE;
     }
 
     /** Throws an {@link IllegalArgumentException} if the configuration is invalid. */

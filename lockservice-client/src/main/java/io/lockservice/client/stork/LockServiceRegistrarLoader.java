@@ -28,7 +28,7 @@ public final class LockServiceRegistrarLoader implements ServiceRegistrarLoader<
 
     @Override
     public String type() {
-        return LockServiceDiscoveryLoader.TYPE;
+        return LockServiceDiscoveryLoader.ownType();
     }
 
     /** Throws an {@link IllegalArgumentException} if the configuration is invalid. */
@@ -42,7 +42,7 @@ public final class LockServiceRegistrarLoader implements ServiceRegistrarLoader<
                     "service '" + serviceName + "': to register instances, set both urls and client, or neither");
         }
         return new KeptRegistrar(
-                ConfiguredRegistries.of(config, serviceName, storkInfrastructure),
+                ConfiguredRegistries.ofRegistrar(config, serviceName, storkInfrastructure),
                 parameters.getOrDefault("instance", ""));
     }
 }

@@ -7,6 +7,7 @@ import io.lockservice.text.HostPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,15 @@ public final class ClientNetwork {
      */
     public ClientOptions clientOptions() {
         return Identities.options(config, name, urls()).addressTranslator(this::translated);
+    }
+
+    /**
+     * Returns the CA's certificate, and the certificate and key of this network's principal. Empty unless the cell is secured.
+     *
+     * @hidden
+     */
+    public List<Path> identityFiles() {
+        return Identities.filesOf(config, name);
     }
 
     private Address translated(Address address) {

@@ -28,13 +28,19 @@ final class Identities {
     /** Returns options for a client of this name. If the cell has TLS, the client gets a certificate. */
     static ClientOptions options(CellConfig config, String client, String... urls) {
         ClientOptions options = ClientOptions.of(urls);
+        List<Path> files = filesOf(config, client);
+        return files.isEmpty() ? options : options.authority(files.get(0)).certificate(files.get(1), files.get(2));
+    }
+
+    /** Returns the CA's certificate, and the certificate and key of this client. Empty if the cell has no TLS. */
+    static List<Path> filesOf(CellConfig config, String client) {
         CellConfig.Tls tls = config.tls();
         if (tls == null) {
-            return options;
+            return List.of();
         }
         Path directory = tls.authority().resolveSibling("");
         CertificateDirectory files = new CertificateDirectory(directory, Clock.systemUTC(), LIFETIME);
         files.add(List.of(Subject.client(client)));
-        return options.authority(files.authority()).certificate(files.certificate(client), files.key(client));
+        return List.of(files.authority(), files.certificate(client), files.key(client));
     }
 }

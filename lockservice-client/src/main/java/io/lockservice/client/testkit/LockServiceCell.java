@@ -418,6 +418,15 @@ public final class LockServiceCell implements AutoCloseable {
         awaitReady();
     }
 
+    /**
+     * For a cell that is never closed, because other shutdown hooks still call it.
+     *
+     * @hidden
+     */
+    public void deleteDataAtExit() {
+        replicas.deleteDataAtExit();
+    }
+
     /** Closes the clients and then the cell. Waits for the clients only if a majority of the replicas is running. */
     @Override
     public void close() {

@@ -200,6 +200,13 @@ final class ReplicaProcesses {
         }
     }
 
+    /** The replicas go on with the files that they have open. Windows refuses to delete those, so the data stay there. */
+    void deleteDataAtExit() {
+        Thread hook = new Thread(data::delete, "lockservice-test-cell");
+        hook.setUncaughtExceptionHandler((thread, refused) -> {});
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
     /** Kills all replicas and deletes their data. */
     void close() {
         resumeAll();

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * like a suspension, puts the session in jeopardy at worst, but does not end it.
  */
 public final class Lease {
+    private static final long MAX_STOP_MARGIN_MS = 1_000;
+    private static final int MARGINS_PER_LEASE = 6;
+
     private final long graceNanos;
     private volatile long endNanos;
     private volatile long giveUpNanos;
@@ -28,6 +31,11 @@ public final class Lease {
         this.graceNanos = TimeUnit.MILLISECONDS.toNanos(graceMs);
         this.endNanos = endNanos;
         this.giveUpNanos = endNanos - sleptNanos + graceNanos;
+    }
+
+    /** How long before the end of its lease a holder is told to stop, by default. */
+    public static long stopMarginMs(long leaseMs) {
+        return Math.min(MAX_STOP_MARGIN_MS, leaseMs / MARGINS_PER_LEASE);
     }
 
     /**

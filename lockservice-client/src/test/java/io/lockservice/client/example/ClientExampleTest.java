@@ -37,7 +37,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The snippets of docs/using/java.md. */
+/** The snippets of docs/using/java-full-client.md. */
 class ClientExampleTest extends CellTest {
     private final Printed printed = new Printed();
 
@@ -47,9 +47,7 @@ class ClientExampleTest extends CellTest {
     }
 
     @Test
-    void theFirstProgramsAcquireALock() throws Exception {
-        Nightly.main(cell.urls());
-        printed.await("I hold the lock");
+    void theFirstProgramAcquiresALock() throws Exception {
         Example.main(cell.urls());
         printed.await("I hold the lock");
     }

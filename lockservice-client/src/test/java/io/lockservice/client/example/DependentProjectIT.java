@@ -22,23 +22,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Somebody else's project: the dependencies and programs that the documents print, with only what {@code mvn install} gives it. */
+/** A project with the full client: the dependencies and programs that the documents print, with only what {@code mvn install} gives it. */
 @Tag("hosts")
 @Timeout(600)
 class DependentProjectIT extends CellTest {
-    private static final Path README = Path.of("..", "README.md");
-    private static final Path TESTING = Path.of("..", "docs", "using", "testing.md");
+    private static final Path CLIENT = Path.of("..", "docs", "using", "java-full-client.md");
+    private static final Path TESTING = Path.of("..", "docs", "using", "testing-full-client.md");
 
     @Test
     void theDocumentedDependenciesRunTheDocumentedPrograms() throws Exception {
         List<String> modules = List.of("core", "server", "client");
         MavenBuilds builds = new MavenBuilds(
                 directory,
-                modules.stream()
-                        .map(each -> Path.of("..", "lockservice-" + each))
+                Stream.concat(
+                                modules.stream().map(each -> Path.of("..", "lockservice-" + each)),
+                                Stream.of(Path.of("api")))
                         .toList());
         Path project = builds.add("nightly", pom());
-        write(project.resolve("src/main/java/Nightly.java"), DocumentSnippets.program(README, "Nightly"));
+        write(project.resolve("src/main/java/Example.java"), DocumentSnippets.program(CLIENT, "Example"));
         write(project.resolve("src/test/java/WorkerTest.java"), DocumentSnippets.program(TESTING, "WorkerTest"));
         builds.run("test");
         builds.resolve();
@@ -56,7 +57,7 @@ class DependentProjectIT extends CellTest {
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         List<String> program = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath, "Nightly"));
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath, "Example"));
         program.addAll(List.of(cell.urls()));
         String output = run(project, program.toArray(String[]::new));
         assertTrue(output.contains("I hold the lock, with token "), output);
@@ -85,7 +86,7 @@ class DependentProjectIT extends CellTest {
                   <dependencies>%s%s%s</dependencies>
                   <build><plugins>%s</plugins></build>
                 </project>
-                """.formatted(dependency(README), dependency(TESTING), junit, plugins);
+                """.formatted(dependency(CLIENT), dependency(TESTING), junit, plugins);
     }
 
     private static String dependency(Path page) throws IOException {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java examples in the documents, as a reader uses them. */
 class DocumentSnippetsTest {
-    private static final Path CLIENT = Path.of("..", "docs", "using", "java.md");
+    private static final Path CLIENT = Path.of("..", "docs", "using", "java-full-client.md");
 
     /** The class path of a reader has no class of our tests. */
     @Test
@@ -71,7 +71,7 @@ class DocumentSnippetsTest {
         assertEquals(List.of(), missing);
     }
 
-    /** All but the pages on Spring Boot, whose programs are in the tests of the starter. */
+    /** All but the pages on Spring Boot and the test kit, whose programs are in the tests of those modules. */
     private static List<Path> documents() throws IOException {
         List<Path> documents = new ArrayList<>(List.of(Path.of("..", "README.md")));
         for (String folder : List.of("using", "running", "changing")) {
@@ -79,7 +79,8 @@ class DocumentSnippetsTest {
                 pages.forEach(documents::add);
             }
         }
-        documents.removeIf(page -> page.endsWith("spring-boot.md") || page.endsWith("spring-config.md"));
+        documents.removeIf(page ->
+                Stream.of("spring-boot.md", "spring-config.md", "testing.md").anyMatch(page::endsWith));
         return documents;
     }
 

@@ -19,7 +19,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The snippets of docs/using/testing.md. */
+/** The snippets of docs/using/testing-full-client.md. */
 @Timeout(120)
 class TestingExampleTest {
     @Test

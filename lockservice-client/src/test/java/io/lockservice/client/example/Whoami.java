@@ -1,18 +1,16 @@
 package io.lockservice.client.example;
 
-import io.lockservice.client.ClientOptions;
-import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.LockService;
 import java.nio.file.Path;
 
 class Whoami {
-    public static void main(String[] addresses) {
-        var options = ClientOptions.of(addresses)
+    public static void main(String[] urls) throws InterruptedException {
+        try (var cell = LockService.builder()
+                .urls(urls)
                 .authority(Path.of("certs/authority.pem"))
-                .certificate(Path.of("certs/operator.pem"), Path.of("certs/operator.key"));
-        try (var client = LockServiceClient.connect(options)) {
-            System.out.println(
-                    client.execute(Operation.get("/v1/whoami")).await().body());
+                .certificate(Path.of("certs/operator.pem"), Path.of("certs/operator.key"))
+                .connect()) {
+            System.out.println(cell.request("GET", "/v1/whoami", ""));
         }
     }
 }

@@ -22,6 +22,10 @@ enum Language {
     /** The languages whose client is in the directory of their name. */
     static final List<Language> SMALL = List.of(PYTHON, GO, NODE);
 
+    /** The build of the self-contained client sets this property, and runs the scenarios again. */
+    private static final String JAVA_CLASS_PATH =
+            System.getProperty("driver.class.path", System.getProperty("java.class.path"));
+
     private static final Map<Path, String> GO_DRIVERS = new ConcurrentHashMap<>();
 
     @Override
@@ -39,8 +43,7 @@ enum Language {
             case PYTHON -> List.of("env", "PYTHONPATH=" + sources, "python3", sources + "/tests/driver.py");
             case GO -> List.of(goDriver(sources));
             case NODE -> List.of("env", "node", sources + "/test/driver.js");
-            case JAVA ->
-                Programs.java(JavaDriver.class, System.getProperty("java.class.path"), List.of("-XX:+UseSerialGC"));
+            case JAVA -> Programs.java(JavaDriver.class, JAVA_CLASS_PATH, List.of("-XX:+UseSerialGC"));
         };
     }
 

@@ -186,8 +186,8 @@ class ScenariosTest {
                 assertEquals(driver.language.toString(), driver.ask("leader", name(driver, "election")));
                 assertEquals("ok", driver.ask("ephemeral", path("files", driver, "own") + "?ephemeral=true"));
                 lock(driver);
-                // 84 % of the lease allow for drift. Java has the second for stopping only in elections.
-                long trustedMs = LONG.toMillis() * 84 / 100 - (driver.language == Language.JAVA ? 0 : 1_000);
+                // 84 % of the lease allow for drift, and a second is for stopping.
+                long trustedMs = LONG.toMillis() * 84 / 100 - 1_000;
                 assertTrue(Long.parseLong(driver.ask("remaining")) <= trustedMs);
             });
             drivers.each(driver -> driver.askUntil("[go@10.0.0.7:8080]"::equals, "resolve", service(), "go"));

@@ -35,8 +35,8 @@ final class BlockingNamesTest {
     void noOfferedMethodLooksAsIfItWaitsAndDoesNot() throws IOException, ClassNotFoundException {
         Set<String> found = new TreeSet<>();
         for (String offered : Files.readAllLines(Path.of("src", "test", "resources", "offered-types.txt"))) {
-            // The starter's types are not on this class path.
-            if (!offered.startsWith("io.lockservice.spring.")) {
+            // The types of the starter and the test kit are not on this class path.
+            if (!offered.matches("io\\.lockservice\\.(spring|testkit)\\..*")) {
                 String binaryName = offered.replaceAll("(?<=[A-Z]\\w{0,99})\\.", "\\$");
                 Class<?> type = Class.forName(binaryName, false, getClass().getClassLoader());
                 for (Method method : type.getMethods()) {

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 /** A release freezes every type that its Javadoc offers, so none may get there by accident. */
 final class OfferedApiTest {
     private static final Path LIST = Path.of("src", "test", "resources", "offered-types.txt");
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src", "main", "java"), Path.of("spring-boot-starter", "src", "main", "java"));
+    private static final List<Path> SOURCES = Stream.of(".", "api", "spring-boot-starter", "testkit")
+            .map(module -> Path.of(module, "src", "main", "java"))
+            .toList();
     private static final Pattern TYPE = Pattern.compile(
             "(?m)^ *(public )?(?:(?:static|final|abstract|sealed) )*(class|record|enum|@?interface) (\\w+)");
 

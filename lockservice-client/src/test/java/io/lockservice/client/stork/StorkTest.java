@@ -194,7 +194,6 @@ class StorkTest {
     @Test
     void anInvalidConfigurationIsRefused() {
         assertRefused(Map.of("label", "blue"), "has no setting [label]");
-        assertRefused(Map.of(), "set urls, or call");
         assertRefused(Map.of("urls", "no url"), "no url");
         assertRefused(Map.of("authority", "none.pem"), "[authority] also needs urls");
         assertRefused(Map.of("urls", "https://a:1", "authority", "none.pem"), "cannot read none.pem");
@@ -208,6 +207,14 @@ class StorkTest {
         TestConfiguration.discover("web", parameters);
         IllegalArgumentException refused = assertThrows(IllegalArgumentException.class, Stork::initialize);
         assertTrue(String.valueOf(refused.getMessage()).contains(why), refused::getMessage);
+    }
+
+    @Test
+    void aRegistrarDoesNotTakeTheCellOfTheEnvironment() {
+        TestConfiguration.discover("caller", Map.of());
+        TestConfiguration.register("web", Map.of());
+        IllegalArgumentException refused = assertThrows(IllegalArgumentException.class, Stork::initialize);
+        assertTrue(String.valueOf(refused.getMessage()).contains("set urls, or call"), refused::getMessage);
     }
 
     @Test

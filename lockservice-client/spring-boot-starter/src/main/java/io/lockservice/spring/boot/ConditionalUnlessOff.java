@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot;
 
+import io.lockservice.spring.boot.config.OtherStarter;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -24,6 +25,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
     final class NotOff extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            if (OtherStarter.takesOver()) {
+                return ConditionOutcome.noMatch("lockservice-spring-boot-starter is on the class path");
+            }
             for (MergedAnnotation<ConditionalUnlessOff> each :
                     metadata.getAnnotations().stream(ConditionalUnlessOff.class).toList()) {
                 for (String property : each.getStringArray(MergedAnnotation.VALUE)) {

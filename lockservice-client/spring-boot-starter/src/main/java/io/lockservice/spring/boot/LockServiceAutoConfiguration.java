@@ -1,11 +1,13 @@
 package io.lockservice.spring.boot;
 
+import io.lockservice.LockService;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.service.LockServices;
 import io.lockservice.spring.boot.check.PropertyCheck;
 import io.lockservice.spring.boot.shutdown.DaemonCloser;
 import io.lockservice.spring.boot.shutdown.RunningTasks;
@@ -92,6 +94,13 @@ class LockServiceAutoConfiguration {
                 .withLeaseMs(session.lease().toMillis())
                 .withGraceMs(session.grace().toMillis())
                 .withMetadata(session.metadata());
+    }
+
+    /** Applications often have a bean named {@code lockService} already. */
+    @Bean
+    @ConditionalOnMissingBean
+    LockService lockServiceEntryPoint(LockServiceClient client, SessionOptions options) {
+        return LockServices.over(client, options);
     }
 
     @Bean

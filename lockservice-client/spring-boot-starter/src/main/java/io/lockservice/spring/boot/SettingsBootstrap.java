@@ -4,8 +4,10 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.spring.boot.config.ImportedSettings;
+import io.lockservice.spring.boot.config.OtherStarter;
 import io.lockservice.spring.boot.testing.TestCellCustomizer;
 import java.util.Objects;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
@@ -54,6 +56,10 @@ final class SettingsBootstrap implements ApplicationListener<SpringApplicationEv
         } else if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
             isStarting = false;
             settleFailure(prepared.getEnvironment(), prepared.getSpringApplication());
+        } else if (event instanceof ApplicationPreparedEvent && OtherStarter.takesOver()) {
+            LogFactory.getLog(OtherStarter.class)
+                    .info("lockservice-spring-boot-starter-shaded does nothing, because lockservice-spring-boot-starter"
+                            + " is on the class path too");
         } else if (event instanceof ApplicationPreparedEvent prepared && settings != null) {
             prepared.getApplicationContext().getBeanFactory().registerSingleton("lockServiceSettings", settings);
             log.replayTo(ImportedSettings.class);

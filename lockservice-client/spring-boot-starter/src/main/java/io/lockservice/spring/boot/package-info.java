@@ -67,12 +67,6 @@
  * {@code EnvironmentChangeEvent} is not the context.
  *
  * <ul>
- *   <li>The keys of a bean in the refresh scope are its prefix, the placeholders in its {@code Value} and method annotations, and the
- *       keys of the properties, prototypes and refreshed beans that it injects, also through other beans. A key also changes with a
- *       placeholder in its value.
- *   <li>Every change creates such a bean again if it has no keys, uses {@code #{...}}, or injects the {@code Environment}, the
- *       context or an {@code ObjectProvider}. The same holds if its configuration class, or a bean that it injects directly, has the
- *       {@code Environment} or the context in a field.
  *   <li>Spring Cloud Context 5.0.4 resets a properties object before it calls the setters. With 4.3.0, a deleted key keeps its value.
  *       A deleted log level restores the earlier one, or the inherited one if the key was there at startup.
  *   <li>The post-processors run on a copy of the environment, with the old files and with the new ones, but with no local file or
@@ -85,7 +79,7 @@
  *       existing source. After a refusal they run with the old values again, if there were any.
  * </ul>
  *
- * <p><b>Tests.</b> With {@code LockServiceTest}, the cell lives as long as the context, and the drain time defaults to 0. The
+ * <p><b>Tests.</b> With the full client's {@code LockServiceTest}, the cell lives as long as the context, and the drain time defaults to 0. The
  * application's principal is {@code application}. A client that you define yourself finds the cell in {@code lockservice.urls}.
  */
 @NullMarked

@@ -1,14 +1,13 @@
 package io.lockservice.client.cli.shell;
 
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.internal.AccessDefaults;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.transport.Address;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,9 +17,6 @@ import picocli.CommandLine.ScopeType;
 public final class CellOptions {
     static final String VARIABLE = "LOCKSERVICE_CELL";
     private static final String ID_VARIABLE = "LOCKSERVICE_CELL_ID";
-    private static final String EMBEDDED = "http://127.0.0.1:7301,http://127.0.0.1:7302,http://127.0.0.1:7303";
-    /** Includes quotes, because container engines keep the quotes in files of environment variables. */
-    private static final Pattern BETWEEN = Pattern.compile("[,;\\s\"']+");
 
     private static final double MOST_SECONDS = 3_600;
 
@@ -122,18 +118,16 @@ public final class CellOptions {
     /** Returns the URLs of the replicas as given by the user, in one string. */
     public String cell(Console console) {
         String variable = console.variable(VARIABLE);
-        return cell != null ? cell : variable != null ? variable : EMBEDDED;
+        return cell != null ? cell : variable != null ? variable : AccessDefaults.URLS;
     }
 
     /** Returns the addresses of the replicas. */
     public List<Address> addresses(Console console) {
         try {
-            String cell = cell(console);
-            List<String> urls = Arrays.stream(BETWEEN.split(cell))
-                    .filter(url -> !url.isEmpty())
+            return AccessDefaults.split(cell(console)).stream()
+                    .map(Address::parse)
+                    .distinct()
                     .toList();
-            return (urls.isEmpty() ? List.of(cell) : urls)
-                    .stream().map(Address::parse).distinct().toList();
         } catch (IllegalArgumentException wrong) {
             throw CommandFailure.usage((cell != null ? "--cell: " : VARIABLE + ": ") + wrong.getMessage());
         }

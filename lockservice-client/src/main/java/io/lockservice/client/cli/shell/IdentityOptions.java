@@ -3,6 +3,7 @@ package io.lockservice.client.cli.shell;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.Tls;
+import io.lockservice.client.internal.AccessDefaults;
 import io.lockservice.text.SystemText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -103,8 +104,7 @@ public final class IdentityOptions {
 
     private Path keyOf(Path own, Console console) {
         Path named = file(key, KEY, console);
-        String name = String.valueOf(own.getFileName());
-        return named == null ? own.resolveSibling(name.replaceFirst("\\.[^.]*$", "") + ".key") : named;
+        return named == null ? AccessDefaults.keyOf(own) : named;
     }
 
     private static @Nullable Path file(@Nullable Path option, String variable, Console console) {

@@ -123,7 +123,10 @@ public final class Libraries {
     }
 
     private List<Found> doubtful() {
-        return needed.stream().map(Library::find).filter(Found::isDoubtful).toList();
+        // The shaded client has its own libraries, whatever is on the class path.
+        return Shading.isOn()
+                ? List.of()
+                : needed.stream().map(Library::find).filter(Found::isDoubtful).toList();
     }
 
     private static <T> String join(List<T> all, Function<T, String> text, String between) {

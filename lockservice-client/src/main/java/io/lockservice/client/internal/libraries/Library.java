@@ -116,13 +116,13 @@ public enum Library {
                     .orElseThrow();
             String remedy = "Import " + library.bom + ":" + version + " before any other BOM of your build.";
             if (library == NETTY) {
-                return remedy + " With spring-boot-starter-parent, set the property netty.version to " + version
-                        + " instead.";
+                remedy +=
+                        " With spring-boot-starter-parent, set the property netty.version to " + version + " instead.";
             }
-            return library.title.equals(VERTX.title) && versions().anyMatch(each -> each.startsWith("4."))
+            return library == GRPC
                     ? remedy
-                            + " A framework that needs Vert.x 4, such as Quarkus 3, has to use the cell's HTTP API instead."
-                    : remedy;
+                    : remedy + " Or keep your versions, and use LockService with lockservice-client-shaded or"
+                            + " lockservice-spring-boot-starter-shaded, and lockservice-testkit.";
         }
 
         private Stream<String> versions() {

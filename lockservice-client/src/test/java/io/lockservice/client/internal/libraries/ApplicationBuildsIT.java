@@ -71,7 +71,12 @@ class ApplicationBuildsIT {
     @Timeout(900)
     void build(@TempDir Path directory) throws Exception {
         builds = new MavenBuilds(
-                directory, List.of(Path.of("../lockservice-core"), Path.of("../lockservice-server"), Path.of(".")));
+                directory,
+                List.of(
+                        Path.of("../lockservice-core"),
+                        Path.of("../lockservice-server"),
+                        Path.of("api"),
+                        Path.of(".")));
         List<String> client = List.of(CLIENT);
         List<String> kit = List.of(CLIENT, SERVER);
         builds.add("plain", List.of(), client);

@@ -37,7 +37,7 @@ class LibrariesTest {
 
     @Test
     void theManualHasTheLowestVersions() throws IOException {
-        String page = Files.readString(MANUAL.resolve("java.md"));
+        String page = Files.readString(MANUAL.resolve("java-full-client.md"));
         for (Library library : Library.values()) {
             String row = "| " + library.title() + " | " + library.lowest() + " | `" + library.bom() + "` |";
             assertTrue(page.contains(row), row);

@@ -1,131 +1,112 @@
 package io.lockservice.example.bank;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
-import io.lockservice.client.OutcomeUnknownException;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.lockservice.CellException;
+import io.lockservice.CellFile;
+import io.lockservice.CellTransaction;
+import io.lockservice.LockService;
+import io.lockservice.UnknownOutcomeException;
+import io.lockservice.VersionMismatchException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** Moves money at random between five accounts. However many of these programs run, every report has the same total. */
 public final class Bank {
-    private static final String LOCAL_CELL = "http://127.0.0.1:7301,http://127.0.0.1:7302,http://127.0.0.1:7303";
-    private static final String DIRECTORY = "/ls/local/examples/bank";
-    private static final List<String> ACCOUNTS = List.of("a", "b", "c", "d", "e");
+    private static final String DIRECTORY = "/ls/local/examples/bank/";
+    private static final List<String> ACCOUNTS =
+            Stream.of("a", "b", "c", "d", "e").map(name -> DIRECTORY + name).toList();
 
-    private final LockServiceClient client;
+    private final LockService cell;
 
-    /** An account as it was read. {@code isUnchanged} is a guard that holds until somebody writes the account. */
-    private record Account(long balance, JsonObject isUnchanged) {}
-
-    private Bank(LockServiceClient client) {
-        this.client = client;
+    private Bank(LockService cell) {
+        this.cell = cell;
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        try (LockServiceClient client = LockServiceClient.connect(
-                System.getenv().getOrDefault("LOCKSERVICE_CELL", LOCAL_CELL).split(","))) {
-            Bank bank = new Bank(client);
+        try (LockService cell = LockService.connect()) {
+            Bank bank = new Bank(cell);
             bank.openAccounts();
             while (true) {
                 bank.transferAtRandom();
                 bank.report();
                 Thread.sleep(200);
             }
-        } catch (LockServiceException failure) {
+        } catch (CellException failure) {
             System.err.println(failure.getMessage());
             System.exit(1);
         }
     }
 
-    /** Only the first program does this. For the others the guard does not hold. */
-    private void openAccounts() {
-        client.execute(Operation.put("/v1/nodes" + DIRECTORY).json(JsonObject.of("parents", true)))
-                .await();
-        JsonObject isFirst = JsonObject.of("name", file(ACCOUNTS.get(0)), "exists", false);
-        transact(
-                List.of(isFirst),
-                ACCOUNTS.stream().map(name -> write(name, 100)).toList());
+    /** Only the first program opens them. For the others the condition does not hold. */
+    private void openAccounts() throws InterruptedException {
+        // A write creates the directory, which a transaction does not.
+        cell.write(DIRECTORY + "currency", "EUR");
+        CellTransaction opening = cell.transaction().ifMissing(ACCOUNTS.get(0));
+        ACCOUNTS.forEach(account -> opening.write(account, "100"));
+        isCommitted(opening);
     }
 
-    private void transferAtRandom() {
-        List<String> names = new ArrayList<>(ACCOUNTS);
+    private void transferAtRandom() throws InterruptedException {
+        List<String> accounts = new ArrayList<>(ACCOUNTS);
         for (int i = 0; i < 20; i++) {
-            Collections.shuffle(names);
-            transfer(names.get(0), names.get(1), ThreadLocalRandom.current().nextInt(1, 50));
+            Collections.shuffle(accounts);
+            transfer(
+                    accounts.get(0),
+                    accounts.get(1),
+                    ThreadLocalRandom.current().nextInt(1, 50));
         }
     }
 
     /** Moves the amount unless the first account has too little. */
-    private void transfer(String from, String to, long amount) {
+    private void transfer(String from, String to, long amount) throws InterruptedException {
         if (from.equals(to) || amount <= 0) {
             throw new IllegalArgumentException("a transfer needs two different accounts and a positive amount");
         }
         boolean isDone = false;
         while (!isDone) {
-            Account source = read(from);
-            Account target = read(to);
-            if (source.balance() < amount) {
+            CellFile source = cell.read(from).orElseThrow();
+            CellFile target = cell.read(to).orElseThrow();
+            if (balance(source) < amount) {
                 return;
             }
             // If another transfer has changed one of the accounts since, nothing is written, and this one reads again.
-            JsonNode answer = transact(
-                    List.of(source.isUnchanged(), target.isUnchanged()),
-                    List.of(write(from, source.balance() - amount), write(to, target.balance() + amount)));
-            isDone = answer.path("succeeded").asBoolean();
+            isDone = isCommitted(cell.transaction()
+                    .ifVersion(from, source.version())
+                    .ifVersion(to, target.version())
+                    .write(from, Long.toString(balance(source) - amount))
+                    .write(to, Long.toString(balance(target) + amount)));
         }
     }
 
-    /** A linearizable read. The leader answers from memory: while it has its lease, no other replica can lead. */
-    private Account read(String name) {
-        JsonNode node = client.execute(Operation.get("/v1/nodes" + file(name) + "?content=true"))
-                .await()
-                .json();
-        JsonObject isUnchanged = JsonObject.of("name", file(name))
-                .put("instance", node.path("instance").asLong())
-                .put("contentGeneration", node.path("contentGeneration").asLong());
-        return new Account(balance(node), isUnchanged);
-    }
-
     /** Money could move between five single reads. The reads of one transaction all see the same moment. */
-    private void report() {
-        List<JsonObject> reads = ACCOUNTS.stream()
-                .map(name -> JsonObject.of("op", "read", "name", file(name)))
-                .toList();
-        List<Long> balances = new ArrayList<>();
-        transact(List.of(), reads).path("results").forEach(result -> balances.add(balance(result)));
+    private void report() throws InterruptedException {
+        CellTransaction reads = cell.transaction();
+        ACCOUNTS.forEach(reads::read);
+        List<Long> balances =
+                reads.commit().values().stream().map(Bank::balance).toList();
         System.out.println(
                 "total " + balances.stream().mapToLong(Long::longValue).sum() + " in " + balances);
     }
 
-    private JsonNode transact(List<JsonObject> guards, List<JsonObject> then) {
-        Operation transaction = Operation.post("/v1/txn")
-                .json(JsonObject.of("guards", new JsonArray(guards), "then", new JsonArray(then)));
-        try {
-            return client.execute(transaction).await().json();
-        } catch (OutcomeUnknownException unknown) {
-            // A new transfer could move the money twice.
-            // So ask for the outcome of the first one. The cell runs it now only if it never arrived.
-            return client.execute(transaction.settling(unknown).withinMs(60_000))
-                    .await()
-                    .json();
+    private static boolean isCommitted(CellTransaction transaction) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                transaction.commit();
+                return true;
+            } catch (VersionMismatchException changed) {
+                return false;
+            } catch (UnknownOutcomeException unknown) {
+                // A new transfer could move the money twice. Another commit of this one cannot.
+                if (attempt == 6) {
+                    throw unknown;
+                }
+            }
         }
     }
 
-    private static JsonObject write(String name, long balance) {
-        return JsonObject.of("op", "write", "name", file(name), "content", Long.toString(balance));
-    }
-
-    private static long balance(JsonNode node) {
-        return Long.parseLong(node.path("content").asText());
-    }
-
-    private static String file(String name) {
-        return DIRECTORY + "/" + name;
+    private static long balance(CellFile account) {
+        return Long.parseLong(account.text());
     }
 }

@@ -1,48 +1,40 @@
 package io.lockservice.example.fleet;
 
 import com.sun.net.httpserver.HttpServer;
-import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.SessionOptions;
-import io.lockservice.client.election.Candidate;
-import io.lockservice.client.election.ElectionOptions;
-import io.lockservice.client.election.LeaderElection;
-import io.lockservice.client.election.Leadership;
-import io.lockservice.client.registry.Instance;
-import io.lockservice.client.registry.InstanceTakenException;
-import io.lockservice.client.registry.NameRegistry;
-import io.lockservice.client.registry.Registration;
-import io.lockservice.client.registry.RegistrationListener;
-import io.lockservice.client.registry.Service;
-import io.lockservice.client.registry.ServiceInstance;
+import io.lockservice.Endpoint;
+import io.lockservice.Hold;
+import io.lockservice.LockService;
+import io.lockservice.Registration;
+import io.lockservice.Subscription;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Machines register themselves, with their health. An elected manager compares that with what should run, and repairs the
  * difference. A machine is a process here; yours might be a virtual machine or a container.
  */
-public final class Fleet implements Candidate {
-    private static final String LOCAL_CELL = "http://127.0.0.1:7301,http://127.0.0.1:7302,http://127.0.0.1:7303";
+public final class Fleet {
     private static final String SERVICE = "fleet";
     private static final List<String> WANTED = List.of("machine-1", "machine-2", "machine-3");
 
     /** How long a new machine has to register before the manager tries again. */
     private static final long BOOT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final NameRegistry registry;
-    private final Map<String, ServiceInstance> announced = new HashMap<>();
+    private final LockService cell;
+    private final Map<String, Endpoint> announced = new HashMap<>();
 
-    private Fleet(NameRegistry registry) {
-        this.registry = registry;
+    private Fleet(LockService cell) {
+        this.cell = cell;
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -51,85 +43,80 @@ public final class Fleet implements Candidate {
             System.exit(2);
         }
         String name = arguments[1];
-        LockServiceClient client = LockServiceClient.connect(
-                System.getenv().getOrDefault("LOCKSERVICE_CELL", LOCAL_CELL).split(","));
-        Runtime.getRuntime().addShutdownHook(new Thread(client::close));
-        SessionOptions session = SessionOptions.named(name).withLeaseMs(5_000);
-        NameRegistry registry = NameRegistry.of(client, session, 1);
+        LockService cell =
+                LockService.builder().name(name).lease(Duration.ofSeconds(5)).connect();
+        Runtime.getRuntime().addShutdownHook(new Thread(cell::close));
         if (arguments[0].equals("machine")) {
-            runMachine(registry, name);
+            runMachine(cell, name);
         } else {
             // Two managers would both repair each fault.
-            ElectionOptions options = ElectionOptions.named(name).withSession(session);
-            LeaderElection.candidate(client, "/ls/local/examples/fleet-manager", new Fleet(registry), options);
-            new CountDownLatch(1).await();
+            cell.elect("/ls/local/examples/fleet-manager", new Fleet(cell)::manage);
         }
     }
 
     /** Runs until another machine has taken the name. */
-    private static void runMachine(NameRegistry registry, String name) throws IOException, InterruptedException {
+    private static void runMachine(LockService cell, String name) throws IOException, InterruptedException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        Instance self = Instance.at("127.0.0.1", server.getAddress().getPort())
+        Endpoint self = Endpoint.of(name, "127.0.0.1", server.getAddress().getPort())
                 .withMetadata("pid", Long.toString(ProcessHandle.current().pid()));
-        // The machine registers once. The registry keeps it registered, even after an outage.
-        Registration registration = registry.register(SERVICE, name, self.withTags("healthy"));
-        CountDownLatch replaced = new CountDownLatch(1);
-        registration.addListener(new RegistrationListener() {
-            @Override
-            public void lost(Registration lost, LockServiceException reason) {
-                if (reason instanceof InstanceTakenException) {
-                    replaced.countDown();
-                }
-            }
-        });
-        // A session only shows that a machine is alive. This request simulates a failed health check.
+        // A registration only shows that a machine is alive. This request simulates a failed health check.
+        CountDownLatch broken = new CountDownLatch(1);
         server.createContext("/break", request -> {
-            registration.update(self.withTags("broken"));
             request.sendResponseHeaders(204, -1);
             request.close();
+            broken.countDown();
         });
         server.start();
-        replaced.await();
-        System.out.println("the old " + name + " was replaced, and stops");
-        server.stop(0);
+
+        // The client keeps the machine registered, even after an outage.
+        Registration healthy = cell.register(SERVICE, self.withTags("healthy"));
+        cell.follow(SERVICE, all -> {
+            if (all.stream()
+                    .anyMatch(each -> each.id().equals(name) && !each.metadata().equals(self.metadata()))) {
+                System.out.println("the old " + name + " was replaced, and stops");
+                System.exit(0);
+            }
+        });
+        broken.await();
+        cell.register(SERVICE, self.withTags("broken"));
+        healthy.close();
     }
 
     /** The manager looks at the state, not at changes. So a new manager needs nothing from the last one. */
-    @Override
-    public void elected(Leadership leadership) throws IOException, InterruptedException {
+    private void manage(Hold hold) throws IOException, InterruptedException {
         System.out.println("this manager is in charge");
-        Service fleet = registry.resolve(SERVICE).await();
+        AtomicReference<List<Endpoint>> fleet = new AtomicReference<>(List.of());
+        Subscription following = cell.follow(SERVICE, fleet::set);
         Map<String, Long> bootingSince = new HashMap<>();
-        // A manager that cannot reach the cell stops leading, so it never repairs from an outdated list.
-        while (leadership.isLeader()) {
-            bootingSince.values().removeIf(nanos -> System.nanoTime() - nanos > BOOT_NANOS);
-            for (String name : WANTED) {
-                Optional<ServiceInstance> found = fleet.instances().stream()
-                        .filter(each -> each.id().equals(name))
-                        .findAny();
-                if (found.isPresent() && found.get().tags().contains("healthy")) {
-                    bootingSince.remove(name);
-                    if (!found.get().equals(announced.put(name, found.get()))) {
-                        System.out.println(
-                                name + " is healthy at " + found.get().hostAndPort() + ", pid "
-                                        + found.get().metadata().get("pid"));
-                    }
-                } else if (bootingSince.putIfAbsent(name, System.nanoTime()) == null) {
-                    System.out.println(
-                            name + " is " + (found.isPresent() ? "broken" : "missing") + ": starting a new one");
-                    boot(name);
+        try (following) {
+            // A manager that cannot reach the cell stops leading, so it never repairs from an outdated list.
+            do {
+                bootingSince.values().removeIf(nanos -> System.nanoTime() - nanos > BOOT_NANOS);
+                for (String name : WANTED) {
+                    repair(name, Objects.requireNonNull(fleet.get()), bootingSince);
                 }
-            }
-            Thread.sleep(200);
+            } while (!hold.waitLost(Duration.ofMillis(200)));
+        } finally {
+            System.out.println("this manager is no longer in charge");
         }
     }
 
-    @Override
-    public void revoked() {
-        System.out.println("this manager is no longer in charge");
+    private void repair(String name, List<Endpoint> fleet, Map<String, Long> bootingSince) throws IOException {
+        Endpoint found =
+                fleet.stream().filter(each -> each.id().equals(name)).findAny().orElse(null);
+        if (found != null && found.tags().contains("healthy")) {
+            bootingSince.remove(name);
+            if (!found.equals(announced.put(name, found))) {
+                System.out.println(name + " is healthy at " + found.hostAndPort() + ", pid "
+                        + found.metadata().get("pid"));
+            }
+        } else if (bootingSince.putIfAbsent(name, System.nanoTime()) == null) {
+            System.out.println(name + " is " + (found != null ? "broken" : "missing") + ": starting a new one");
+            boot(name);
+        }
     }
 
-    /** Doing this twice does no harm: the later machine takes over the entry, because it has the same client name. */
+    /** Doing this twice does no harm: the later machine takes over the entry, because it has the same id. */
     private static void boot(String name) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         new ProcessBuilder(java, "-cp", System.getProperty("java.class.path"), Fleet.class.getName(), "machine", name)

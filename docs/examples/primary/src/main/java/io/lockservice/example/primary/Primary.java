@@ -1,23 +1,19 @@
 package io.lockservice.example.primary;
 
-import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.SessionOptions;
-import io.lockservice.client.election.Candidate;
-import io.lockservice.client.election.ElectionOptions;
-import io.lockservice.client.election.LeaderElection;
-import io.lockservice.client.election.Leadership;
+import io.lockservice.Hold;
+import io.lockservice.LockService;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import org.h2.tools.Server;
 
 /** One of several programs is elected primary, and writes invoices. The database refuses a primary that was replaced. */
-public final class Primary implements Candidate {
-    private static final String LOCAL_CELL = "http://127.0.0.1:7301,http://127.0.0.1:7302,http://127.0.0.1:7303";
+public final class Primary {
     private static final String DATABASE =
             System.getenv().getOrDefault("DATABASE_URL", "jdbc:h2:tcp://127.0.0.1:7392/mem:invoices;USER=billing");
 
@@ -34,40 +30,39 @@ public final class Primary implements Candidate {
         }
         if (arguments[0].equals("database")) {
             startDatabase();
+            new CountDownLatch(1).await();
         } else {
-            campaign(arguments[0]);
+            new Primary(arguments[0]).campaign();
         }
-        new CountDownLatch(1).await();
     }
 
-    private static void campaign(String name) {
-        LockServiceClient client = LockServiceClient.connect(
-                System.getenv().getOrDefault("LOCKSERVICE_CELL", LOCAL_CELL).split(","));
+    private void campaign() throws InterruptedException {
+        LockService cell =
+                LockService.builder().name(name).lease(Duration.ofSeconds(5)).connect();
         // After Ctrl-C the next primary starts at once. After kill -9 it starts when the lease has ended.
-        Runtime.getRuntime().addShutdownHook(new Thread(client::close));
-        ElectionOptions options = ElectionOptions.named(name)
-                .withSession(SessionOptions.named(name).withLeaseMs(5_000));
-        LeaderElection.candidate(client, "/ls/local/examples/primary", new Primary(name), options);
+        Runtime.getRuntime().addShutdownHook(new Thread(cell::close));
         System.out.println(name + " is a candidate");
+        try {
+            cell.elect("/ls/local/examples/primary", this::lead);
+        } catch (SQLException failure) {
+            // Another candidate leads now. Whatever has started this program should start it again.
+            System.err.println(failure.getMessage());
+            System.exit(1);
+        }
     }
 
-    @Override
-    public void elected(Leadership leadership) throws SQLException, InterruptedException {
-        System.out.println(name + " is the primary, with token " + leadership.token());
+    private void lead(Hold hold) throws SQLException, InterruptedException {
+        System.out.println(name + " is the primary, with token " + hold.token());
         try (Connection database = DriverManager.getConnection(DATABASE)) {
             database.setAutoCommit(false);
-            while (leadership.isLeader()) {
+            do {
                 // The process may be paused right here, for longer than its lease. So the database has to check too.
-                writeInvoice(database, leadership.token());
-                System.out.println(name + " wrote an invoice with token " + leadership.token());
-                Thread.sleep(500);
-            }
+                writeInvoice(database, hold.token());
+                System.out.println(name + " wrote an invoice with token " + hold.token());
+            } while (!hold.waitLost(Duration.ofMillis(500)));
+        } finally {
+            System.out.println(name + " is no longer the primary");
         }
-    }
-
-    @Override
-    public void revoked() {
-        System.out.println(name + " is no longer the primary");
     }
 
     /** The update locks the row of the fence until the commit, so no newer primary can write between check and insert. */
@@ -79,7 +74,6 @@ public final class Primary implements Candidate {
             fence.setLong(2, token);
             if (fence.executeUpdate() == 0) {
                 database.rollback();
-                // An exception gives up the leadership.
                 throw new SQLException("the database refused token " + token + ", because it has seen a newer primary");
             }
             insert.setString(1, name);

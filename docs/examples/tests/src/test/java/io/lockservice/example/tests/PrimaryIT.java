@@ -33,8 +33,8 @@ class PrimaryIT extends ExampleFixture {
             // This is what a primary finds if it was paused after its own check, and another one has written since.
             sql.execute("UPDATE fence SET token = 1000000");
             List<Long> before = tokens(sql);
-            b.await("the database refused token");
             b.await("no longer the primary");
+            b.await("the database refused token");
             assertEquals(before.stream().sorted().toList(), tokens(sql));
         }
     }

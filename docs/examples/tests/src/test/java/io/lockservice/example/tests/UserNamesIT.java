@@ -5,45 +5,58 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.service.LockServices;
 import io.lockservice.example.usernames.UserNames;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Supplier;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UserNamesIT extends ExampleFixture {
     private static final int NAMES = 100;
 
+    private UserNames names() {
+        return new UserNames(LockServices.over(cell.client(), SessionOptions.named("test")));
+    }
+
     @Test
     void eachNameHasExactlyOneWinnerWhileTheLeaderDies() throws Exception {
         CountDownLatch underWay = new CountDownLatch(30);
-        List<CompletableFuture<List<Integer>>> races = new ArrayList<>();
+        List<FutureTask<List<Integer>>> races = new ArrayList<>();
         for (String owner : List.of("1", "2", "3")) {
-            UserNames names = new UserNames(cell.client());
-            Supplier<List<Integer>> race = () -> IntStream.range(0, NAMES)
-                    .filter(number -> {
-                        underWay.countDown();
-                        return names.take(owner, "name-" + number);
-                    })
-                    .boxed()
-                    .toList();
-            races.add(CompletableFuture.supplyAsync(race, task -> new Thread(task).start()));
+            UserNames names = names();
+            FutureTask<List<Integer>> race = new FutureTask<>(() -> {
+                List<Integer> won = new ArrayList<>();
+                for (int number = 0; number < NAMES; number++) {
+                    underWay.countDown();
+                    if (names.take(owner, "name-" + number)) {
+                        won.add(number);
+                    }
+                }
+                return won;
+            });
+            new Thread(race).start();
+            races.add(race);
         }
         underWay.await();
         cell.killLeader();
+        List<Integer> won = new ArrayList<>();
+        for (FutureTask<List<Integer>> race : races) {
+            won.addAll(race.get());
+        }
         assertEquals(
                 IntStream.range(0, NAMES).boxed().toList(),
-                races.stream().flatMap(race -> race.join().stream()).sorted().toList());
+                won.stream().sorted().toList());
     }
 
     @Test
     void onlyTheOwnerChangesAName() throws Exception {
         assertEquals(0, example("user-names", "take", "17", "otter").exitStatus());
         assertEquals(1, example("user-names", "take", "42", "Otter").exitStatus());
-        UserNames names = new UserNames(cell.client());
+        UserNames names = names();
         assertFalse(names.give("42", "otter", "42"));
         assertTrue(names.give("17", "otter", "42"));
         assertTrue(names.take("17", "heron"));

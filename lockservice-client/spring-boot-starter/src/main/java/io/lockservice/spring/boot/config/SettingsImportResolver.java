@@ -17,7 +17,7 @@ final class SettingsImportResolver
         implements ConfigDataLocationResolver<SettingsImport>, ConfigDataLoader<SettingsImport> {
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(SettingsImport.PREFIX);
+        return location.hasPrefix(SettingsImport.PREFIX) && !OtherStarter.takesOver();
     }
 
     @Override

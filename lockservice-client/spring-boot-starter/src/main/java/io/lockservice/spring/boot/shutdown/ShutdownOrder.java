@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot.shutdown;
 
+import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,7 +50,8 @@ public final class ShutdownOrder implements ApplicationListener<ContextClosedEve
         String[] names = beans.getSingletonNames();
         for (String name : names) {
             Object bean = beans.getSingleton(name);
-            if (bean != null && LAST.contains(bean.getClass().getName())) {
+            if (bean instanceof LockService
+                    || (bean != null && LAST.contains(bean.getClass().getName()))) {
                 beans.registerDependentBean(name, NAME);
             }
             if (bean instanceof LockServiceClient client) {

@@ -1,0 +1,65 @@
+package io.lockservice;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The calls of {@link LockService} with futures. They never block, so an event loop may make them.
+ *
+ * <p>A future completes on a daemon thread of the client, where its stages may block. If you end the future yourself, with {@code cancel}
+ * or {@code orTimeout} for example, that cancels the call, and the client closes a result that comes too late. A stage that you derive
+ * from the future does not cancel the call. Neither does a {@code get} that times out, so limit a wait for a lock in the request. Every
+ * failure, also of an invalid argument, comes through the future.
+ *
+ * <p>The calls that wait for a lock have other names than their blocking forms, so that a line that drops the future does not look
+ * as if it waits.
+ */
+public interface AsyncLockService {
+    /** See {@link LockService#lock}. A second request for a name waits for the first, also on the same thread. */
+    CompletableFuture<Hold> requestLock(String name, LockOption... options);
+
+    /** See {@link LockService#tryLock}. */
+    CompletableFuture<Hold> requestLock(String name, Duration wait, LockOption... options);
+
+    /** See {@link LockService#elect}. The future completes when the candidacy has ended. Cancel it to end the candidacy. A failure is also logged. */
+    CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work, LockOption... options);
+
+    /** See {@link LockService#leader}. */
+    CompletableFuture<Optional<Leader>> leader(String name);
+
+    /** See {@link LockService#read}. */
+    CompletableFuture<Optional<CellFile>> read(String name);
+
+    /** See {@link LockService#write(String, byte[], WriteOption...)}. */
+    CompletableFuture<String> write(String name, byte[] content, WriteOption... options);
+
+    /** See {@link LockService#write(String, String, WriteOption...)}. */
+    default CompletableFuture<String> write(String name, String text, WriteOption... options) {
+        return write(name, text.getBytes(UTF_8), options);
+    }
+
+    /** See {@link LockService#list}. */
+    CompletableFuture<List<String>> list(String directory);
+
+    /** See {@link LockService#delete}. */
+    CompletableFuture<Boolean> delete(String name, WriteOption... options);
+
+    /** See {@link LockService#watch}. */
+    CompletableFuture<Subscription> watch(String name, Listener<Optional<CellFile>> listener);
+
+    /** See {@link LockService#register}. */
+    CompletableFuture<Registration> register(String service, Endpoint endpoint);
+
+    /** See {@link LockService#resolve}. */
+    CompletableFuture<List<Endpoint>> resolve(String service, String... tags);
+
+    /** See {@link LockService#follow}. */
+    CompletableFuture<Subscription> follow(String service, Listener<List<Endpoint>> listener, String... tags);
+
+    /** See {@link LockService#request}. */
+    CompletableFuture<String> request(String method, String path, String json, WriteOption... options);
+}

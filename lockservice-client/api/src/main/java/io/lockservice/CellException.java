@@ -1,0 +1,21 @@
+package io.lockservice;
+
+import org.jspecify.annotations.Nullable;
+
+/** A call has failed. It has had no effect, unless this is an {@link UnknownOutcomeException}. */
+public class CellException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String code;
+
+    /** Creates an exception with a {@link #code} and an explanation. */
+    public CellException(String code, String detail, @Nullable Throwable cause) {
+        super(code + ": " + detail, cause);
+        this.code = code;
+    }
+
+    /** Returns a problem code of the HTTP API, such as {@code permission-denied}, or one of the client, such as {@code closed}. */
+    public final String code() {
+        return code;
+    }
+}

@@ -1,0 +1,49 @@
+package io.lockservice;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** One version of a file. Immutable. */
+public final class CellFile {
+    private final byte[] content;
+    private final String version;
+
+    /** Creates a value with a copy of {@code content}. */
+    public CellFile(byte[] content, String version) {
+        this.content = content.clone();
+        this.version = version;
+    }
+
+    /** Returns a copy of the content. */
+    public byte[] content() {
+        return content.clone();
+    }
+
+    /** Returns the content as a text in UTF-8. */
+    public String text() {
+        return new String(content, UTF_8);
+    }
+
+    /** Returns a text for {@link WriteOption#ifVersion}. It changes with each write, and if the file is created again. */
+    public String version() {
+        return version;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CellFile file && version.equals(file.version) && Arrays.equals(content, file.content);
+    }
+
+    @Override
+    public int hashCode() {
+        return version.hashCode();
+    }
+
+    /** Leaves out the content, which may be secret. */
+    @Override
+    public String toString() {
+        return content.length + " bytes in version " + version;
+    }
+}

@@ -1,0 +1,48 @@
+package io.lockservice;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Conditions and steps, at most 128 together. If all conditions hold, the cell executes all steps at once, in their order. If a step
+ * fails, it executes none. Nothing is sent before {@link #commit}. Each other method adds to this object, and returns it. Not thread-safe.
+ */
+public interface CellTransaction {
+    /** Only if the file still has this {@linkplain CellFile#version version}. */
+    CellTransaction ifVersion(String name, String version);
+
+    /** Only if no node has this name. */
+    CellTransaction ifMissing(String name);
+
+    /** Only while this lock is held. A transaction has at most one such lock. */
+    CellTransaction fencedBy(Hold hold);
+
+    /** Reads a file, which must exist. */
+    CellTransaction read(String name);
+
+    /** Creates a file or replaces its content. Its directory must exist. */
+    CellTransaction write(String name, byte[] content);
+
+    /** Same as {@link #write(String, byte[])}, with a text in UTF-8. */
+    default CellTransaction write(String name, String text) {
+        return write(name, text.getBytes(UTF_8));
+    }
+
+    /** Deletes a file or an empty directory, which must exist. */
+    CellTransaction delete(String name);
+
+    /**
+     * Executes the transaction. After an {@link UnknownOutcomeException}, call this again within 9 minutes: the cell returns the first
+     * result, or executes the transaction if it never arrived.
+     *
+     * @return the files that the steps have read or written, by the names that you gave
+     * @throws VersionMismatchException if a condition on a file does not hold
+     * @throws LockLostException if the lock of {@link #fencedBy} is not held
+     */
+    Map<String, CellFile> commit() throws InterruptedException;
+
+    /** Same as {@link #commit}, with a future like those of {@link AsyncLockService}. */
+    CompletableFuture<Map<String, CellFile>> commitAsync();
+}

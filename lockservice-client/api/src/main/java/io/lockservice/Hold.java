@@ -1,0 +1,55 @@
+package io.lockservice;
+
+import java.time.Duration;
+
+/**
+ * One hold of a lock, from the grant to the release. It belongs to no thread. Thread-safe.
+ *
+ * <p>The lock is lost if the client cannot renew its lease in time, or if an operator releases it. The client reports a missed renewal
+ * before another program can get the lock, and a forced release only afterwards. A lock that is lost stays lost.
+ *
+ * <p>Close a lost lock too: the next holder may otherwise wait for up to a second more.
+ *
+ * <p>A pause can come between your check and your write. So send the {@link #token} with each write.
+ */
+public interface Hold extends AutoCloseable {
+    /** Returns the name of the lock, as it was requested. */
+    String name();
+
+    /**
+     * Returns the fencing token, which is larger than that of every earlier exclusive hold. What the lock protects should refuse tokens
+     * that are smaller than the largest it has seen.
+     */
+    long token();
+
+    /** Returns a text that proves this hold to the cell: see {@link WriteOption#fencedBy(String)}. Other programs can use it too. */
+    String sequencer();
+
+    /** Whether the lock is held now. This asks only the clock, so it is right also after a pause. Once false, it stays false. */
+    boolean isHeld();
+
+    /** Returns how long {@link #isHeld} stays true without another reply of the cell. */
+    Duration remaining();
+
+    /**
+     * Sleeps until the lock is lost or closed, but at most this long. Use it for the pauses of your work.
+     *
+     * @return false if the lock is still held. In a leader's work, a loss always ends this call with true, and not with the interrupt
+     */
+    boolean waitLost(Duration timeout) throws InterruptedException;
+
+    /** Blocks until the lock is lost or closed. */
+    void waitLost() throws InterruptedException;
+
+    /** Runs {@code listener} on a thread of the client when the lock is lost, also if it was lost already. A release is no loss. */
+    void onLost(Runnable listener);
+
+    /**
+     * Releases the lock. Waits up to 10 s for the cell, but not on an event loop. The client then keeps trying in the background. A second
+     * call does nothing.
+     *
+     * @throws LockLostException if the lock was lost before this call, so that the work may have run without it
+     */
+    @Override
+    void close();
+}

@@ -1,0 +1,24 @@
+package io.lockservice;
+
+import io.lockservice.spi.Options;
+import java.time.Duration;
+
+/** An option of a lock or an election. The static methods make them. */
+public interface LockOption {
+    /**
+     * Shares the lock with other shared holders, such as readers. A later reader does not overtake a writer in the cell's queue. Not for elections.
+     */
+    static LockOption shared() {
+        return new Options.Shared();
+    }
+
+    /** Shows up to 256 characters to those who ask for the holder, such as the leader's address. */
+    static LockOption note(String text) {
+        return new Options.Note(text);
+    }
+
+    /** Keeps others out for up to a minute after this holder's lease has ended, for resources that cannot check tokens. */
+    static LockOption lockDelay(Duration delay) {
+        return new Options.LockDelay(delay);
+    }
+}

@@ -1,0 +1,268 @@
+package io.lockservice;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lockservice.spi.Setting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The locks, elections, files and services of a cell. Create one per program, and share it between threads.
+ *
+ * <pre>{@code
+ * try (var cell = LockService.connect();
+ *         var hold = cell.lock("/ls/local/app/nightly")) {
+ *     System.out.println("token " + hold.token());
+ * }
+ * }</pre>
+ *
+ * <p>Each method that declares {@link InterruptedException} blocks, and an interrupt cancels it. The cell may still execute a write that
+ * was sent. On an event loop, use {@link #async()} instead.
+ *
+ * <p>A call tries all replicas until its timeout, and the cell executes a write only once. A call that fails throws a
+ * {@link CellException}, or an {@link IllegalArgumentException} if an argument is invalid.
+ *
+ * <p>Listeners and the work of leaders run on daemon threads of this object, where they may block.
+ *
+ * <p>Later releases may add methods to the interfaces of this package, so implement them only in tests.
+ */
+public interface LockService extends AutoCloseable {
+    /**
+     * Creates a client for the replicas at these URLs, such as {@code http://host:7301}. Same as {@code builder().urls(urls).connect()}.
+     *
+     * @see Builder#connect
+     */
+    static LockService connect(String... urls) {
+        return builder().urls(urls).connect();
+    }
+
+    /** Begins a client with further settings. */
+    static Builder builder() {
+        return new Builder();
+    }
+
+    /**
+     * Waits until this program holds the lock. Use the result in a {@code try} statement.
+     *
+     * <p>Programs get the lock in the order of their arrival. The threads of one program queue among themselves, and enter the cell's queue
+     * one at a time. Once this client has reached the cell, the wait outlasts outages.
+     *
+     * @param name the name of a node, such as {@code /ls/local/app/nightly}. It need not exist
+     * @throws CellException {@code deadlock} if this thread has taken the same lock before, in any mode, and that hold lasts. Locks are not
+     *     reentrant. A thread that passes its holds to others can wait for them with {@link #tryLock} or {@link #async()}
+     */
+    Hold lock(String name, LockOption... options) throws InterruptedException;
+
+    /**
+     * Same as {@link #lock}, but waits at most this long for other holders. {@link Duration#ZERO} takes the lock only if it is free.
+     *
+     * @throws LockBusyException if the lock was not free in time
+     * @throws UnavailableException if the cell does not answer. That can take longer than {@code wait}
+     */
+    Hold tryLock(String name, Duration wait, LockOption... options) throws InterruptedException;
+
+    /**
+     * Runs {@code work} each time this program wins the election, and leads only while the work runs. So work that starts other threads
+     * must then call {@link Hold#waitLost()}. This call blocks for as long as the program is a candidate.
+     *
+     * <p>If the leadership is lost, the client interrupts the work, and only logs what the work then throws. Once the work has ended, the
+     * program is a candidate again. The candidacy ends if the work returns or throws while it still leads.
+     *
+     * <p>An interrupt of this call ends the candidacy too, and so does {@link #close}, after which this call returns. The client then
+     * interrupts the work. The next candidate leads when the work has ended, or else when the rest of the lease has passed.
+     *
+     * <p>A candidate also waits for a cell that it has never reached.
+     *
+     * @param name the name of the election's lock
+     * @throws E what the work has thrown while it led
+     */
+    <E extends Exception> void elect(String name, LeaderWork<E> work, LockOption... options)
+            throws E, InterruptedException;
+
+    /** Asks for the leader of an election, or the first holder of a lock; empty if there is none. {@link #watch} does not report holders. */
+    Optional<Leader> leader(String name) throws InterruptedException;
+
+    /** Returns the file's current content; empty if the file does not exist. */
+    Optional<CellFile> read(String name) throws InterruptedException;
+
+    /**
+     * Replaces the content of a file. Creates the file and the directories above it if they are missing.
+     *
+     * @return the new version
+     * @throws VersionMismatchException if a condition of the options does not hold
+     */
+    String write(String name, byte[] content, WriteOption... options) throws InterruptedException;
+
+    /** Same as {@link #write(String, byte[], WriteOption...)}, with a text in UTF-8. */
+    default String write(String name, String text, WriteOption... options) throws InterruptedException {
+        return write(name, text.getBytes(UTF_8), options);
+    }
+
+    /**
+     * Returns the sorted names of a directory's children, without the directory's name. A missing directory has none. With more than
+     * 1,000 children, a change during the call may be left out.
+     */
+    List<String> list(String directory) throws InterruptedException;
+
+    /**
+     * Deletes a file or an empty directory. If somebody holds the lock of that name, the lock is lost.
+     *
+     * @return false if it did not exist
+     * @throws VersionMismatchException if a condition of the options does not hold
+     */
+    boolean delete(String name, WriteOption... options) throws InterruptedException;
+
+    /** Begins a change of several files at once. Nothing is sent before {@link CellTransaction#commit}. */
+    CellTransaction transaction();
+
+    /**
+     * Calls {@code listener} with the file's current content, and again after each change. The value is empty while the file is missing.
+     *
+     * <p>This method returns when the first call of the listener has ended. Calls come one at a time and in order. They may skip
+     * versions, but always reach the newest. The watch outlasts outages, and exceptions of the listener, which it logs.
+     *
+     * @throws CellException {@code not-a-file} if the name is that of a directory
+     */
+    Subscription watch(String name, Listener<Optional<CellFile>> listener) throws InterruptedException;
+
+    /**
+     * Registers an instance of a service, and returns when others can find it. It stays registered until you close the result. If it is
+     * lost, in an outage for example, the client registers it again.
+     *
+     * <p>A later registration of the same id and principal replaces this one at once, also from another program. This one comes back
+     * when that one has ended. So to change an instance, register it again, and then close the old registration. If this call fails, the
+     * client withdraws whatever the cell has stored, and the earlier registration comes back within 10 s.
+     */
+    Registration register(String service, Endpoint endpoint) throws InterruptedException;
+
+    /** Asks the cell for the instances of a service that are up and have all these tags. */
+    List<Endpoint> resolve(String service, String... tags) throws InterruptedException;
+
+    /**
+     * Calls {@code listener} with what {@link #resolve} returns, now and after each change. The calls come as for {@link #watch}. In an
+     * outage there is no call, so the program keeps its last list.
+     */
+    Subscription follow(String service, Listener<List<Endpoint>> listener, String... tags) throws InterruptedException;
+
+    /**
+     * Sends any other request of the HTTP API, with the same retries. The request has no session.
+     *
+     * @param method {@code GET}, {@code PUT}, {@code POST} or {@code DELETE}
+     * @param path with its query, percent-encoded, such as {@code /v1/whoami}
+     * @param json the body; empty for none
+     * @param options only {@link WriteOption#fencedBy(Hold)} and {@link WriteOption#repeating}
+     * @return the body of the reply
+     */
+    String request(String method, String path, String json, WriteOption... options) throws InterruptedException;
+
+    /** Returns the same calls with futures. They never block. */
+    AsyncLockService async();
+
+    /**
+     * Stops the work of leaders, and then ends all locks, registrations and watches. Close your other locks first: they count as lost,
+     * and their holders get only a second to stop. Waits up to 10 s, but not on an event loop, in a listener or in a leader's work. Later calls fail with the code {@code closed}.
+     */
+    @Override
+    void close();
+
+    /**
+     * The settings of a client. Where a setting names an environment variable, that is its default. A system property such as
+     * {@code lockservice.urls} overrides the variable. Not thread-safe.
+     */
+    final class Builder {
+        private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
+
+        private Builder() {}
+
+        /**
+         * The addresses of replicas, such as {@code http://host:7301}. One text may have several, with commas between them. Without any,
+         * the client takes {@code LOCKSERVICE_CELL}, or else ports 7301 to 7303 on this machine.
+         */
+        public Builder urls(String... urls) {
+            if (urls.length == 0) {
+                settings.remove(Setting.URLS);
+                return this;
+            }
+            return set(Setting.URLS, String.join(",", List.of(urls)));
+        }
+
+        /** The id of the only cell to use: {@code LOCKSERVICE_CELL_ID}, or else the first cell that serves the client. */
+        public Builder cellId(String id) {
+            return set(Setting.CELL_ID, id);
+        }
+
+        /** The PEM file with the certificate of the cell's CA: {@code LOCKSERVICE_AUTHORITY}, or else the CAs that Java trusts. */
+        public Builder authority(Path file) {
+            return set(Setting.AUTHORITY, file);
+        }
+
+        /**
+         * The PEM files with the program's certificate and key: {@code LOCKSERVICE_CERTIFICATE} and {@code LOCKSERVICE_KEY}. Renewed files
+         * need no restart.
+         */
+        public Builder certificate(Path file, Path key) {
+            return set(Setting.CERTIFICATE, file).set(Setting.KEY, key);
+        }
+
+        /** The token that says who the program is: {@code LOCKSERVICE_BEARER_TOKEN}. */
+        public Builder bearerToken(String token) {
+            settings.remove(Setting.BEARER_TOKEN_FILE);
+            return set(Setting.BEARER_TOKEN, token);
+        }
+
+        /** The file with that token: {@code LOCKSERVICE_BEARER_TOKEN_FILE}. A renewed file needs no restart. */
+        public Builder bearerTokenFile(Path file) {
+            settings.remove(Setting.BEARER_TOKEN);
+            return set(Setting.BEARER_TOKEN_FILE, file);
+        }
+
+        /** The name that others see beside this program's locks; default {@code java}. */
+        public Builder name(String name) {
+            return set(Setting.NAME, name);
+        }
+
+        /**
+         * How long the cell keeps the locks and registrations of a silent program: 1 s to a day, default 12 s. A holder loses its lock if
+         * it cannot reach the cell for about half of that.
+         */
+        public Builder lease(Duration lease) {
+            return set(Setting.LEASE, lease);
+        }
+
+        /** How long a call tries to reach the cell; default 10 s. */
+        public Builder timeout(Duration timeout) {
+            return set(Setting.TIMEOUT, timeout);
+        }
+
+        /** The cell's {@code clock.driftPercent}; default 16. The client treats a lease as shorter by this share. */
+        public Builder driftPercent(int percent) {
+            return set(Setting.DRIFT_PERCENT, percent);
+        }
+
+        /**
+         * Whether the client learns all replicas from the cell, and calls its leader directly; default true. Set false if the program
+         * reaches the cell only through a proxy or a tunnel.
+         */
+        public Builder discoverReplicas(boolean discovers) {
+            return set(Setting.DISCOVER_REPLICAS, discovers);
+        }
+
+        /**
+         * Creates the client. It sends nothing before its first call, so this also works while the cell is down.
+         *
+         * @throws IllegalArgumentException if a setting or a variable is invalid, or names a file that cannot be used
+         */
+        public LockService connect() {
+            return Providers.find().connect(Map.copyOf(settings));
+        }
+
+        private Builder set(Setting setting, Object value) {
+            settings.put(setting, value.toString());
+            return this;
+        }
+    }
+}

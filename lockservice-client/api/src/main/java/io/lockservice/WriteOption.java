@@ -1,0 +1,43 @@
+package io.lockservice;
+
+import io.lockservice.spi.Options;
+
+/** An option of a write or a deletion. The static methods make them. */
+public interface WriteOption {
+    /** Only if the file still has this {@linkplain CellFile#version version}: compare and swap. */
+    static WriteOption ifVersion(String version) {
+        return new Options.IfVersion(version);
+    }
+
+    /** Only if the file does not exist. Not for a deletion. */
+    static WriteOption ifMissing() {
+        return new Options.IfMissing();
+    }
+
+    /** Only while this lock is held. Otherwise the call throws {@link LockLostException}. */
+    static WriteOption fencedBy(Hold hold) {
+        return fencedBy(hold.sequencer());
+    }
+
+    /** The same for a lock of another program, which has sent you its {@linkplain Hold#sequencer sequencer}. */
+    static WriteOption fencedBy(String sequencer) {
+        return new Options.FencedBy(sequencer);
+    }
+
+    /**
+     * Creates a file that the cell deletes when this client is closed, or its lease ends. The file must not exist, so change it with a plain
+     * write. The client neither reports its end nor writes it again: to stay visible, {@linkplain LockService#register register} an instance
+     * instead. Not for a deletion.
+     */
+    static WriteOption ephemeral() {
+        return new Options.Ephemeral();
+    }
+
+    /**
+     * Repeats the call that threw {@code failure}, with the same client and the same other arguments. The cell returns the first result,
+     * or executes the call if it never arrived. This works for 9 minutes after the first attempt.
+     */
+    static WriteOption repeating(UnknownOutcomeException failure) {
+        return new Options.Repeating(failure);
+    }
+}

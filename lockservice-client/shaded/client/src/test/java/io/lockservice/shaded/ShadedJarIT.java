@@ -1,0 +1,166 @@
+package io.lockservice.shaded;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.process.Programs;
+import io.lockservice.process.RunningProgram;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What is in the jar, and whether programs run with it. */
+@Timeout(180)
+@LockServiceTest(replicas = 1)
+class ShadedJarIT {
+    private static final List<String> CLASS_PATH =
+            List.of(System.getProperty("java.class.path").split(File.pathSeparator));
+    private static final String SHADED = onClassPath("lockservice-client-shaded-");
+    private static final String API = onClassPath("lockservice-client-api-");
+
+    private static final String PROGRAM = """
+            package app;
+
+            public class Main {
+                public static void main(String[] urls) throws Exception {
+                    try (var cell = io.lockservice.LockService.connect(urls);
+                            var hold = cell.lock("/ls/local/job")) {
+                        System.out.println("token " + hold.token() + " from " + cell.getClass().getName());
+                    }
+                    %s
+                }
+            }
+            """;
+
+    private static final String FULL_CLIENT = """
+            io.smallrye.stork.Stork.initialize();
+            try (var client = io.lockservice.client.LockServiceClient.connect(urls)) {
+                var session = client.openSession(io.lockservice.client.SessionOptions.named("full")).await();
+                System.out.println("the full client is " + session.state());
+            }
+            """;
+
+    private static String onClassPath(String prefix) {
+        return CLASS_PATH.stream()
+                .filter(each -> new File(each).getName().startsWith(prefix))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static List<String> entries(String jar) throws IOException {
+        try (ZipFile file = new ZipFile(jar)) {
+            return file.stream()
+                    .filter(each -> !each.isDirectory())
+                    .map(ZipEntry::getName)
+                    .toList();
+        }
+    }
+
+    /** So no class is in both clients, or in a library of the application. */
+    @Test
+    void everyFileHasANameOfItsOwn() throws IOException {
+        String own = "io/lockservice/shaded/.*|META-INF/(lockservice/.*|MANIFEST.MF|[\\w-]*(LICENSE|NOTICE)"
+                + "|services/io\\.(lockservice|smallrye\\.stork)\\..*)";
+        assertEquals(
+                List.of(),
+                entries(SHADED).stream().filter(name -> !name.matches(own)).toList());
+        for (String jar : CLASS_PATH) {
+            if (jar.endsWith(".jar") && !jar.equals(SHADED)) {
+                assertFalse(entries(jar).stream().anyMatch(name -> name.startsWith("io/lockservice/shaded/")), jar);
+            }
+        }
+    }
+
+    @Test
+    void everyLibraryIsListedWithItsLicence() throws IOException {
+        List<String> modules = entries(SHADED).stream()
+                .filter(name -> name.endsWith("/pom.properties") && !name.contains("/io.lockservice/"))
+                .toList();
+        assertTrue(modules.size() > 10);
+        try (FileSystem jar = FileSystems.newFileSystem(Path.of(SHADED))) {
+            String list = Files.readString(jar.getPath("META-INF/lockservice/THIRD-PARTY.txt"));
+            for (String module : modules) {
+                Properties pom = new Properties();
+                pom.load(Files.newBufferedReader(jar.getPath(module), UTF_8));
+                assertTrue(list.contains("\n" + pom.getProperty("groupId")), module);
+            }
+            assertFalse(list.contains("${"));
+            assertTrue(Files.readString(jar.getPath("META-INF/LICENSE")).contains("Apache License"));
+            assertTrue(Files.readString(jar.getPath("META-INF/NOTICE")).contains("Jackson"));
+        }
+    }
+
+    /** The properties are those of a host's Vert.x, and would break ours. */
+    @Test
+    void aModuleRunsWithTheJarAlone(LockServiceCell cell, @TempDir Path directory) throws Exception {
+        Path module =
+                Files.writeString(directory.resolve("module-info.java"), "module app { requires io.lockservice; }");
+        Path classes = compile(directory, "", "-p", API, module.toString());
+        run(
+                cell,
+                List.of(),
+                "-Dvertx.logger-delegate-factory-class-name=app.Missing",
+                "-Dvertx.disableWebsockets=true",
+                "-Dvertx.jackson.defaultReadMaxStringLength=1",
+                "-p",
+                String.join(File.pathSeparator, classes.toString(), API, SHADED),
+                "-m",
+                "app/app.Main");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void bothClientsShareAClassPathInEitherOrder(boolean isFirst, LockServiceCell cell, @TempDir Path directory)
+            throws Exception {
+        List<String> path = new ArrayList<>(CLASS_PATH);
+        path.remove(SHADED);
+        path.add(compile(directory, FULL_CLIENT, "-cp", String.join(File.pathSeparator, path))
+                .toString());
+        path.add(isFirst ? 0 : path.size(), SHADED);
+        run(cell, List.of("the full client is SAFE"), "-cp", String.join(File.pathSeparator, path), "app.Main");
+    }
+
+    private static Path compile(Path directory, String more, String... options) throws IOException {
+        Path source = Files.writeString(directory.resolve("Main.java"), PROGRAM.formatted(more));
+        Path classes = directory.resolve("classes");
+        String[] all = Stream.concat(
+                        Stream.of("-proc:none", "-d", classes.toString(), source.toString()), Stream.of(options))
+                .toArray(String[]::new);
+        assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, all));
+        return classes;
+    }
+
+    private static void run(LockServiceCell cell, List<String> furtherLines, String... options) throws Exception {
+        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java"), "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of(options));
+        command.addAll(List.of(cell.urls()));
+        try (RunningProgram program = new RunningProgram(new ProcessBuilder(command).redirectErrorStream(true))) {
+            program.await("^token \\d+ from io.lockservice.shaded.");
+            for (String line : furtherLines) {
+                program.awaitLine(line);
+            }
+            assertEquals(0, program.exitStatus());
+            program.awaitEndOfOutput();
+            assertEquals(List.of(), program.all("(.*(?:Exception|Error|may fail).*)"));
+        }
+    }
+}

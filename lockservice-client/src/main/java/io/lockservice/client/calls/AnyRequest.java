@@ -1,0 +1,30 @@
+package io.lockservice.client.calls;
+
+import io.lockservice.client.Operation;
+import io.vertx.core.buffer.Buffer;
+import java.util.Locale;
+
+/** A request that a program has written out itself. */
+public final class AnyRequest {
+    private AnyRequest() {}
+
+    /** The reply is the body as a text. An empty {@code json} is no body. */
+    public static ApiCall<String> of(String method, String path, String json) {
+        if (!path.matches("/[!-~]*")) {
+            throw new IllegalArgumentException(
+                    "'" + path + "' is not a path; begin it with a slash, and percent-encode it, as in /v1/whoami");
+        }
+        Operation plain = switch (method.toUpperCase(Locale.ROOT)) {
+            case "GET" -> Operation.get(path);
+            case "PUT" -> Operation.put(path);
+            case "POST" -> Operation.post(path);
+            case "DELETE" -> Operation.delete(path);
+            default -> throw new IllegalArgumentException("the method must be GET, PUT, POST or DELETE, not " + method);
+        };
+        return new ApiCall<>(
+                json.isEmpty()
+                        ? plain
+                        : plain.header("Content-Type", "application/json").withBody(Buffer.buffer(json)),
+                reply -> reply.body().toString());
+    }
+}

@@ -1,0 +1,103 @@
+package io.lockservice.client.service;
+
+import io.lockservice.LockService;
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.internal.AccessDefaults;
+import io.lockservice.client.protocol.Checked;
+import io.lockservice.spi.Provider;
+import io.lockservice.spi.Setting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Function;
+
+/**
+ * Creates the client for {@link LockService#connect}.
+ *
+ * @hidden
+ */
+public final class ClientProvider implements Provider {
+    /** The settings of a group come from one source, so that a certificate never gets the key of another. */
+    private static final List<List<Setting>> GROUPS = List.of(
+            List.of(Setting.URLS),
+            List.of(Setting.CELL_ID),
+            List.of(Setting.AUTHORITY),
+            List.of(Setting.CERTIFICATE, Setting.KEY),
+            List.of(Setting.BEARER_TOKEN, Setting.BEARER_TOKEN_FILE),
+            List.of(Setting.DISCOVER_REPLICAS));
+
+    /** Called by Java's {@code ServiceLoader}. */
+    public ClientProvider() {}
+
+    @Override
+    public LockService connect(Map<Setting, String> given) {
+        Function<Setting, Optional<String>> value = values(given);
+        SessionOptions named = SessionOptions.named(value.apply(Setting.NAME).orElse("java"));
+        SessionOptions sessions = value.apply(Setting.LEASE)
+                .map(lease -> named.withLeaseMs(ms(lease)))
+                .orElse(named);
+        return new BlockingService(LockServiceClient.connect(options(given)), sessions, true);
+    }
+
+    /** The options that {@code LockService.connect()} takes from system properties and variables. */
+    public static ClientOptions defaultOptions() {
+        return options(Map.of());
+    }
+
+    /** A blank value counts as not set. */
+    private static Function<Setting, Optional<String>> values(Map<Setting, String> given) {
+        Map<Setting, String> all = completed(given, System.getProperties(), System.getenv());
+        return setting ->
+                Optional.ofNullable(all.get(setting)).map(String::strip).filter(text -> !text.isEmpty());
+    }
+
+    /** Adds the system properties, or else the variables. An empty property hides its variable. */
+    static Map<Setting, String> completed(
+            Map<Setting, String> given, Properties properties, Map<String, String> variables) {
+        Map<Setting, String> all = new EnumMap<>(Setting.class);
+        all.putAll(given);
+        for (List<Setting> group : GROUPS) {
+            if (group.stream().noneMatch(given::containsKey)) {
+                boolean hasProperty = group.stream().anyMatch(each -> properties.getProperty(each.property()) != null);
+                group.forEach(each -> all.put(
+                        each,
+                        hasProperty
+                                ? properties.getProperty(each.property(), "")
+                                : variables.getOrDefault(each.variable(), "")));
+            }
+        }
+        return all;
+    }
+
+    private static ClientOptions options(Map<Setting, String> given) {
+        Function<Setting, Optional<String>> value = values(given);
+        // Empty URLs in the program are a mistake, and must not lead to a cell on this machine.
+        String urls = given.getOrDefault(Setting.URLS, value.apply(Setting.URLS).orElse(AccessDefaults.URLS));
+        ClientOptions options = ClientOptions.of(AccessDefaults.split(urls).toArray(String[]::new));
+        value.apply(Setting.CELL_ID).ifPresent(options::cellId);
+        value.apply(Setting.AUTHORITY).map(Path::of).ifPresent(options::authority);
+        value.apply(Setting.CERTIFICATE)
+                .map(Path::of)
+                .ifPresent(own -> options.certificate(
+                        own, value.apply(Setting.KEY).map(Path::of).orElseGet(() -> AccessDefaults.keyOf(own))));
+        value.apply(Setting.BEARER_TOKEN_FILE)
+                .map(Path::of)
+                .ifPresentOrElse(
+                        options::bearerTokenFile,
+                        () -> value.apply(Setting.BEARER_TOKEN).ifPresent(options::bearerToken));
+        value.apply(Setting.TIMEOUT).map(ClientProvider::ms).ifPresent(options::operationTimeoutMs);
+        value.apply(Setting.DRIFT_PERCENT).map(Integer::valueOf).ifPresent(options::driftPercent);
+        value.apply(Setting.DISCOVER_REPLICAS).ifPresent(text -> options.followLeader(!text.equalsIgnoreCase("false")));
+        return options;
+    }
+
+    private static long ms(String duration) {
+        return Checked.wait(Duration.parse(duration)).toMillis();
+    }
+}

@@ -1,0 +1,130 @@
+package io.lockservice.client.service;
+
+import io.lockservice.CellFile;
+import io.lockservice.CellTransaction;
+import io.lockservice.Hold;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
+import io.lockservice.client.txn.TransactionResult;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the guards and steps of a {@link Transaction}. */
+final class ClientTransaction implements CellTransaction {
+    private final Calls calls;
+    private final List<Guard> guards = new ArrayList<>();
+    private final List<Step<?>> steps = new ArrayList<>();
+    private final Map<String, Function<TransactionResult, CellFile>> files = new LinkedHashMap<>();
+    private @Nullable String sequencer;
+
+    /** The failure of a commit that the cell may have executed. */
+    private volatile @Nullable OutcomeUnknownException unknown;
+
+    ClientTransaction(Calls calls) {
+        this.calls = calls;
+    }
+
+    @Override
+    public CellTransaction ifVersion(String name, String version) {
+        Version wanted = Version.parse(version);
+        guards.add(Guard.version(Files.checked(name), wanted.instance(), wanted.generation()));
+        return this;
+    }
+
+    @Override
+    public CellTransaction ifMissing(String name) {
+        guards.add(Guard.absent(Files.checked(name)));
+        return this;
+    }
+
+    @Override
+    public CellTransaction fencedBy(Hold hold) {
+        if (sequencer != null) {
+            throw new IllegalArgumentException("a transaction can be fenced by only one lock");
+        }
+        sequencer = hold.sequencer();
+        return this;
+    }
+
+    @Override
+    public CellTransaction read(String name) {
+        return add(name, Step.read(name), file -> new CellFile(file.content().bytes(), Version.textOf(file.stat())));
+    }
+
+    @Override
+    public CellTransaction write(String name, byte[] content) {
+        byte[] copy = content.clone();
+        return add(name, Step.write(name, copy), stat -> new CellFile(copy, Version.textOf(stat)));
+    }
+
+    @Override
+    public CellTransaction delete(String name) {
+        steps.add(Step.delete(Files.checked(name)));
+        files.remove(name);
+        return this;
+    }
+
+    private <T> CellTransaction add(String name, Step<T> step, Function<T, CellFile> file) {
+        files.put(Files.checked(name), result -> file.apply(result.get(step)));
+        steps.add(step);
+        return this;
+    }
+
+    @Override
+    public Map<String, CellFile> commit() throws InterruptedException {
+        return calls.await(sending());
+    }
+
+    @Override
+    public CompletableFuture<Map<String, CellFile>> commitAsync() {
+        return calls.future(sending());
+    }
+
+    private Supplier<Pending<Map<String, CellFile>>> sending() {
+        Transaction all = Transaction.when(guards).then(steps);
+        OutcomeUnknownException earlier = unknown;
+        ApiCall<TransactionResult> call =
+                (earlier == null ? all : all.settling(earlier)).call().fencedBy(sequencer);
+        Map<String, Function<TransactionResult, CellFile>> wanted = new LinkedHashMap<>(files);
+        return () -> {
+            Pending<TransactionResult> sent = calls.client.call(call);
+            sent.future().onComplete(outcome -> remember(outcome.cause()));
+            return sent.map(result -> filesIn(result, wanted));
+        };
+    }
+
+    /** Only the cell's own verdict settles an earlier attempt. */
+    private void remember(@Nullable Throwable failure) {
+        if (failure == null || Finality.of(failure) == Finality.REFUSED) {
+            unknown = null;
+        } else if (failure instanceof OutcomeUnknownException first) {
+            unknown = first;
+        }
+    }
+
+    private static Map<String, CellFile> filesIn(
+            TransactionResult result, Map<String, Function<TransactionResult, CellFile>> wanted) {
+        if (!result.succeeded()) {
+            throw new LockServiceException(
+                    ProblemCode.GENERATION_MISMATCH.label(),
+                    "a condition of the transaction does not hold; read its files again");
+        }
+        Map<String, CellFile> all = new LinkedHashMap<>();
+        wanted.forEach((name, file) -> all.put(name, file.apply(result)));
+        return Collections.unmodifiableMap(all);
+    }
+}

@@ -1,0 +1,61 @@
+package io.lockservice.client.service;
+
+import io.lockservice.CellException;
+import io.lockservice.LockBusyException;
+import io.lockservice.LockLostException;
+import io.lockservice.UnavailableException;
+import io.lockservice.UnknownOutcomeException;
+import io.lockservice.VersionMismatchException;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.internal.Finality;
+import java.util.Objects;
+
+/** Turns the full client's exceptions into those of {@link io.lockservice.LockService}. */
+final class Failures {
+    private Failures() {}
+
+    /** Carries what a leader's work has thrown, which its caller gets as it is. */
+    static final class OfWork extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        OfWork(Throwable thrown) {
+            super(thrown);
+        }
+    }
+
+    static LockServiceException closed() {
+        return new LockServiceException(Finality.CLIENT_CLOSED, "this client is closed");
+    }
+
+    /** The result has the stack of the thread that calls this. */
+    static Throwable translated(Throwable failure) {
+        if (failure instanceof OfWork) {
+            return Objects.requireNonNull(failure.getCause());
+        }
+        if (!(failure instanceof LockServiceException said)) {
+            return failure;
+        }
+        if (said.outcomeUnknown()) {
+            return new UnknownOutcomeException(said.detail(), said);
+        }
+        if (said instanceof NoLeaderException) {
+            return new UnavailableException(said.detail() + " (" + said.code() + ")", said);
+        }
+        return switch (said.code()) {
+            case "lock-held", "lock-delayed" -> new LockBusyException(said.detail(), said);
+            case "generation-mismatch" -> new VersionMismatchException(said.detail(), said);
+            case "sequencer-invalid" -> new LockLostException(said.code(), said.detail(), said);
+            case Finality.CLIENT_CLOSED, SessionExpiredException.CLOSED ->
+                new CellException("closed", said.detail(), said);
+            default -> new CellException(said.code(), said.detail(), said);
+        };
+    }
+
+    /** Throws a failure that may be checked: only a leader's work has such a one, and {@code elect} declares it. */
+    @SuppressWarnings("unchecked")
+    static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
+        throw (E) failure;
+    }
+}

@@ -1,0 +1,131 @@
+package io.lockservice.client.service;
+
+import io.lockservice.CellFile;
+import io.lockservice.Listener;
+import io.lockservice.Subscription;
+import io.lockservice.WriteOption;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.calls.AnyRequest;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.session.SessionKeeper;
+import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.watch.TreeCache;
+import io.lockservice.spi.Options;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The calls for files, and for any other request. Confined to the loop. */
+record Files(Calls calls, SessionKeeper sessions) {
+    Pending<Optional<CellFile>> read(String name) {
+        ApiCall<Optional<CellFile>> read = NodeApi.readFile(checked(name))
+                .raw()
+                .map(reply -> Optional.of(new CellFile(
+                        reply.value().getBytes(),
+                        // A proxy that may compress marks the tag as weak.
+                        Objects.requireNonNullElse(reply.entityTag(), "").replaceFirst("^W/", ""))));
+        return orIfMissing(client().call(read), Optional.empty());
+    }
+
+    Pending<String> write(String name, byte[] content, List<WriteOption> options) {
+        boolean isEphemeral = options.contains(WriteOption.ephemeral());
+        ApiCall<String> write = with(
+                NodeApi.writeFile(checked(name), content, true, isEphemeral).map(Version::textOf),
+                options.stream()
+                        .filter(each -> !(each instanceof Options.Ephemeral))
+                        .toList());
+        if (!isEphemeral) {
+            return client().call(write);
+        }
+        // A file that exists would keep its owner, such as this program before its restart.
+        ApiCall<String> creation = write.ifAbsent();
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        return new Pending<>(
+                sessions.current()
+                        .compose(session -> (isCancelled.get()
+                                        ? Pending.<String>failed(Failures.closed())
+                                        : session.call(creation))
+                                .future()),
+                () -> isCancelled.set(true));
+    }
+
+    Pending<List<String>> list(String directory) {
+        // The root of a cell is the only name that needs the cell's own to be checked.
+        checked(directory.replaceFirst("^/ls/[^/]+$", "/ls/local"));
+        Pending<List<Stat>> children =
+                Pages.all(client()::call, NodeApi.listChildren(directory), NodeApi.Children::children);
+        return orIfMissing(
+                children.map(all -> all.stream()
+                        .map(each -> each.name().substring(each.name().lastIndexOf('/') + 1))
+                        .toList()),
+                List.of());
+    }
+
+    Pending<Boolean> delete(String name, List<WriteOption> options) {
+        if (options.contains(WriteOption.ifMissing())) {
+            throw new IllegalArgumentException("a deletion cannot have the option ifMissing");
+        }
+        return orIfMissing(
+                client().call(with(NodeApi.deleteNode(checked(name), false), options)
+                        .map(done -> true)),
+                false);
+    }
+
+    Pending<String> request(String method, String path, String json, List<WriteOption> options) {
+        return client().call(with(AnyRequest.of(method, path, json), options));
+    }
+
+    Pending<Subscription> watch(String name, Listener<Optional<CellFile>> listener) {
+        TreeCache copy = TreeCache.of(client(), checked(name));
+        Changes<Optional<CellFile>> changes = new Changes<>(calls, "the watch of " + name, listener, copy::shutdown);
+        copy.addListener(update -> changes.offer(copy.get(name)
+                .filter(node -> node.stat().kind() == NodeKind.FILE)
+                .map(file -> new CellFile(file.content().bytes(), Version.textOf(file.stat())))));
+        // The read refuses a directory, whose whole tree the copy would load.
+        return changes.begin(read(name).future().compose(found -> copy.start()));
+    }
+
+    private static <T> ApiCall<T> with(ApiCall<T> plain, List<WriteOption> options) {
+        ApiCall<T> call = plain;
+        for (WriteOption each : options) {
+            if (each instanceof Options.IfVersion wanted) {
+                Version version = Version.parse(wanted.version());
+                call = call.ifVersion(version.instance(), version.generation());
+            } else if (each instanceof Options.IfMissing) {
+                call = call.ifAbsent();
+            } else if (each instanceof Options.FencedBy fence) {
+                call = call.fencedBy(Objects.requireNonNull(fence.sequencer()));
+            } else if (each instanceof Options.Repeating again) {
+                if (!(again.failure().getCause() instanceof OutcomeUnknownException first)) {
+                    throw new IllegalArgumentException(
+                            "the cell cannot tell this outcome any more: read the file instead");
+                }
+                call = call.with(operation -> operation.settling(first));
+            } else {
+                throw new IllegalArgumentException("this call cannot have the option " + each);
+            }
+        }
+        return call;
+    }
+
+    private static <T> Pending<T> orIfMissing(Pending<T> call, T otherwise) {
+        return new Pending<>(call.future().recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, otherwise)), call::cancel);
+    }
+
+    static String checked(String name) {
+        return Checked.nodeName("a file", name);
+    }
+
+    private LockServiceClient client() {
+        return calls.client;
+    }
+}

@@ -1,0 +1,56 @@
+package io.lockservice.client.service;
+
+import io.lockservice.Endpoint;
+import io.lockservice.Listener;
+import io.lockservice.Registration;
+import io.lockservice.Subscription;
+import io.lockservice.client.Pending;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.ServiceApi;
+import io.lockservice.client.registry.Instance;
+import io.lockservice.client.registry.InstanceJson;
+import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.registry.ServiceInstance;
+import java.util.List;
+
+/** The calls for services. Each registration and each follower has its own {@link NameRegistry}, and ends with it. Confined to the loop. */
+record Services(Calls calls, SessionOptions sessions) {
+    Pending<Registration> register(String service, Endpoint at) {
+        InstanceJson.check(service);
+        InstanceJson.check(at.id());
+        Instance instance = new Instance(at.address(), at.port(), at.tags(), at.metadata(), at.weight());
+        // With the same name for its session, a restarted program may replace its entry at once.
+        return new ClientRegistration(calls, registry(service + "/" + at.id())).begin(service, at.id(), instance);
+    }
+
+    Pending<List<Endpoint>> resolve(String service, List<String> tags) {
+        InstanceJson.check(service);
+        return calls.client
+                .call(ServiceApi.getService(service, "", ""))
+                .map(found -> endpoints(InstanceJson.read(service, found.instances()), tags));
+    }
+
+    Pending<Subscription> follow(String service, Listener<List<Endpoint>> listener, List<String> tags) {
+        InstanceJson.check(service);
+        NameRegistry registry = registry(service);
+        Changes<List<Endpoint>> changes = new Changes<>(calls, "the service " + service, listener, registry::shutdown);
+        return changes.begin(registry.resolve(service)
+                .onSuccess(found -> found.addListener(change -> changes.offer(endpoints(change.instances(), tags)))));
+    }
+
+    private NameRegistry registry(String name) {
+        SessionOptions options = SessionOptions.describedBy(name)
+                .withLeaseMs(sessions.leaseMs())
+                .withGraceMs(sessions.graceMs())
+                .withMetadata(sessions.metadata());
+        return NameRegistry.of(calls.client, options, 1);
+    }
+
+    private static List<Endpoint> endpoints(List<ServiceInstance> all, List<String> tags) {
+        return all.stream()
+                .filter(each -> each.tags().containsAll(tags))
+                .map(each -> new Endpoint(
+                        each.id(), each.address(), each.port(), each.tags(), each.metadata(), each.weight()))
+                .toList();
+    }
+}

@@ -1,0 +1,171 @@
+package io.lockservice.client.example;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.CellException;
+import io.lockservice.CellFile;
+import io.lockservice.Endpoint;
+import io.lockservice.Hold;
+import io.lockservice.Leader;
+import io.lockservice.LockBusyException;
+import io.lockservice.LockOption;
+import io.lockservice.LockService;
+import io.lockservice.Registration;
+import io.lockservice.Subscription;
+import io.lockservice.VersionMismatchException;
+import io.lockservice.WriteOption;
+import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.process.RunningProgram;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The snippets of docs/using/java.md, and the programs of the README and the tour. */
+@Timeout(120)
+@LockServiceTest(replicas = 1, cellPerTest = true)
+class LockServiceExampleTest {
+    private final Printed printed = new Printed();
+    private final String[] urls;
+    private final LockService cell;
+
+    LockServiceExampleTest(LockServiceCell replicas) {
+        urls = replicas.urls();
+        cell = LockService.connect(urls);
+    }
+
+    @AfterEach
+    void close() {
+        printed.close();
+        cell.close();
+    }
+
+    @Test
+    void theFirstProgramsTakeALock() throws Exception {
+        Nightly.main(urls);
+        printed.await("I hold the lock");
+        Orders.main(urls);
+        printed.await("I hold the lock");
+    }
+
+    @Test
+    void theTourHandsOverWhenItsLeaderIsStopped() throws Exception {
+        try (RunningProgram first = RunningProgram.start(ElectionExample.class, List.of(urls))) {
+            long token = first.awaitNumber("I lead with token (\\d+)");
+            first.process().toHandle().destroy();
+            try (Hold next = cell.lock("/ls/local/example/leader")) {
+                assertTrue(next.token() > token);
+            }
+        }
+    }
+
+    @Test
+    void locks() throws Exception {
+        try (Hold hold = cell.tryLock("/ls/local/app/import", Duration.ofSeconds(5))) {
+            cell.write("/ls/local/app/report", "done", WriteOption.fencedBy(hold));
+        } catch (LockBusyException e) {
+            System.out.println("somebody else imports");
+        }
+        try (Hold reader = cell.lock("/ls/local/app/table", LockOption.shared())) {
+            System.out.println("other readers may be here too: " + reader.isHeld());
+        }
+        printed.await("other readers may be here too: true");
+        assertEquals("done", cell.read("/ls/local/app/report").orElseThrow().text());
+    }
+
+    @Test
+    void elections() throws Exception {
+        cell.elect(
+                "/ls/local/app/leader",
+                hold -> {
+                    for (int round = 1; round <= 3 && !hold.waitLost(Duration.ofMillis(100)); round++) {
+                        System.out.println("round " + round + " with token " + hold.token());
+                    }
+                    System.out.println(
+                            "the leader is at " + cell.leader(hold.name()).map(Leader::note));
+                },
+                LockOption.note("10.0.0.7:8080"));
+        printed.await("round 3 with token");
+        printed.await("the leader is at Optional[10.0.0.7:8080]");
+    }
+
+    @Test
+    void files() throws Exception {
+        String version = cell.write("/ls/local/app/size", "3");
+        cell.write("/ls/local/app/size", "4", WriteOption.ifVersion(version));
+        try {
+            cell.write("/ls/local/app/size", "5", WriteOption.ifVersion(version));
+        } catch (VersionMismatchException e) {
+            System.out.println("somebody was faster");
+        }
+        System.out.println(cell.read("/ls/local/app/size").orElseThrow().text() + " in " + cell.list("/ls/local/app"));
+
+        Subscription watch = cell.watch(
+                "/ls/local/app/size",
+                file -> System.out.println(
+                        "the size is " + file.map(CellFile::text).orElse("not set")));
+        watch.close();
+        cell.delete("/ls/local/app/size");
+        printed.await("somebody was faster");
+        printed.await("4 in [size]");
+        printed.await("the size is 4");
+    }
+
+    @Test
+    void transactions() throws Exception {
+        String left = cell.write("/ls/local/app/left", "100");
+        cell.transaction()
+                .ifVersion("/ls/local/app/left", left)
+                .ifMissing("/ls/local/app/right")
+                .write("/ls/local/app/left", "90")
+                .write("/ls/local/app/right", "10")
+                .commit();
+        assertEquals("10", cell.read("/ls/local/app/right").orElseThrow().text());
+    }
+
+    @Test
+    void services() throws Exception {
+        Registration web =
+                cell.register("web", Endpoint.of("web-1", "10.0.0.7", 8080).withTags("blue"));
+        for (Endpoint each : cell.resolve("web", "blue")) {
+            System.out.println(each.id() + " is at " + each.hostAndPort());
+        }
+        Subscription following = cell.follow("web", all -> System.out.println(all.size() + " instances"));
+        following.close();
+        web.close();
+        printed.await("web-1 is at 10.0.0.7:8080");
+        printed.await("1 instances");
+    }
+
+    @Test
+    void futures() throws Exception {
+        cell.async()
+                .requestLock("/ls/local/app/nightly")
+                .thenAccept(hold -> {
+                    try (hold) {
+                        System.out.println("I hold the lock, with token " + hold.token());
+                    }
+                })
+                .join();
+        printed.await("I hold the lock");
+    }
+
+    @Test
+    void settings() throws Exception {
+        LockService patient = LockService.builder()
+                .urls("http://lock-1:7301", "http://lock-2:7301", "http://lock-3:7301")
+                .name("billing")
+                .lease(Duration.ofSeconds(30))
+                .timeout(Duration.ofSeconds(20))
+                .connect();
+        patient.close();
+        assertEquals(
+                "closed",
+                assertThrows(CellException.class, () -> patient.read("/ls/local/a"))
+                        .code());
+    }
+}

@@ -1,0 +1,16 @@
+package io.lockservice.client.example;
+
+import io.lockservice.Hold;
+import io.lockservice.LockService;
+
+/** The program of docs/using/java.md. */
+class Orders {
+    public static void main(String[] urls) throws InterruptedException {
+        try (LockService cell = LockService.connect(urls)) {
+            try (Hold hold = cell.lock("/ls/local/app/nightly")) {
+                System.out.println("I hold the lock, with token " + hold.token());
+            }
+            // The examples of this page fit in here.
+        }
+    }
+}

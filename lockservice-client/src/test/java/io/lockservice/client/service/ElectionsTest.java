@@ -1,0 +1,157 @@
+package io.lockservice.client.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.Hold;
+import io.lockservice.Leader;
+import io.lockservice.LockOption;
+import io.lockservice.UnavailableException;
+import io.lockservice.WriteOption;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+
+class ElectionsTest extends ServiceFixture {
+    private final BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
+
+    @Test
+    void whatTheWorkThrowsReachesTheCallerAfterTheRelease() throws Exception {
+        IOException failure = new IOException("the disk is full");
+        assertSame(
+                failure,
+                assertThrows(
+                        IOException.class,
+                        () -> own.elect(
+                                name,
+                                hold -> {
+                                    assertEquals(
+                                            Optional.of(new Leader("own", "here", hold.token())), other.leader(name));
+                                    throw failure;
+                                },
+                                LockOption.note("here"))));
+        assertEquals(Optional.empty(), other.leader(name));
+    }
+
+    @Test
+    void aLossInterruptsTheWorkAndTheProgramLeadsAgain() throws Exception {
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(name, hold -> {
+            terms.add(hold);
+            new CountDownLatch(1).await();
+        });
+        Hold first = terms.take();
+        client.sessions().forEach(cell::expire);
+        assertTrue(terms.take().token() > first.token());
+        candidacy.cancel(true);
+        other.lock(name);
+        assertEquals(List.of(), List.copyOf(terms));
+    }
+
+    @Test
+    void workThatHasSeenItsLossIsNotInterrupted() throws Exception {
+        BlockingQueue<Boolean> interrupts = new LinkedBlockingQueue<>();
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(name, hold -> {
+            terms.add(hold);
+            hold.waitLost();
+            interrupts.add(Thread.currentThread().isInterrupted());
+        });
+        terms.take();
+        releaseByForce();
+        assertFalse(interrupts.take());
+        terms.take();
+        assertFalse(candidacy.isDone());
+    }
+
+    @Test
+    void aRefusedFencedWriteIsALossAndNoFailure() throws Exception {
+        own.elect(name, hold -> {
+            terms.add(hold);
+            if (terms.size() == 1) {
+                releaseByForce();
+                own.write(name, "late", WriteOption.fencedBy(hold));
+            }
+        });
+        assertEquals(2, terms.size());
+    }
+
+    @Test
+    void closingAndInterruptingWaitForTheWorkBeforeTheyHandOver() throws Exception {
+        for (boolean byClose : List.of(false, true)) {
+            Semaphore stopping = new Semaphore(0);
+            Semaphore mayEnd = new Semaphore(0);
+            Background<String> candidate = new Background<>(() -> {
+                own.elect(name, hold -> {
+                    terms.add(hold);
+                    hold.waitLost();
+                    stopping.release();
+                    mayEnd.acquire();
+                });
+                return "returned";
+            });
+            terms.take();
+            CompletableFuture<Hold> next = other.async().requestLock(name);
+            awaitWaiters(1);
+            new Thread(byClose ? own::close : candidate.thread::interrupt).start();
+            stopping.acquire();
+            assertEquals("own", other.leader(name).orElseThrow().client());
+            mayEnd.release();
+            next.get().close();
+            if (byClose) {
+                assertEquals("returned", candidate.result.get());
+            } else {
+                assertInstanceOf(InterruptedException.class, candidate.failure());
+            }
+        }
+    }
+
+    @Test
+    void workThatHangsKeepsOthersOutOnlyForALease() throws Exception {
+        Semaphore mayEnd = new Semaphore(0);
+        CompletableFuture<Void> candidacy = withLease(Duration.ofSeconds(2))
+                .async()
+                .startCandidacy(name, hold -> {
+                    terms.add(hold);
+                    mayEnd.acquireUninterruptibly();
+                });
+        Hold led = terms.take();
+        candidacy.cancel(true);
+        assertTrue(other.lock(name).token() > led.token());
+        mayEnd.release();
+    }
+
+    @Test
+    void theWorkMayCloseItsClient() throws Exception {
+        own.elect(name, hold -> own.close());
+        other.lock(name).close();
+        assertEquals("closed", codeOf(() -> own.elect(name, terms::add)));
+    }
+
+    @Test
+    void aCandidateWaitsForACellThatItHasNeverReached() throws Exception {
+        beImpatient();
+        cell.partition(client);
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(name, terms::add);
+        assertThrows(UnavailableException.class, () -> own.lock(name + "-2"));
+        cell.heal(client);
+        candidacy.get();
+        assertEquals(1, terms.size());
+    }
+
+    @Test
+    void aRefusalEndsTheCandidacy() {
+        assertEquals("wrong-cell", codeOf(() -> own.elect("/ls/elsewhere/leader", terms::add)));
+        assertThrows(IllegalArgumentException.class, () -> own.elect(name, terms::add, LockOption.shared()));
+        assertThrows(IllegalArgumentException.class, () -> own.elect("leader", terms::add));
+    }
+}

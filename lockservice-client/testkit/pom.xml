@@ -1,0 +1,111 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.lockservice</groupId>
+    <artifactId>lockservice-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>lockservice-testkit</artifactId>
+  <name>lockservice-testkit</name>
+  <description>A real cell for the tests of any Java application. It puts no library on their class path.</description>
+
+  <properties>
+    <module.name>io.lockservice.testkit</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <!-- The kit has the runnable jars of these two as resources. -->
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-client-shaded</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>runnable-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/io/lockservice/testkit</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>../target</directory>
+                  <includes>
+                    <include>lockctl.jar</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>../../lockservice-server/target</directory>
+                  <includes>
+                    <include>lockservice-server.jar</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>
+            <exclude>io.lockservice:lockservice-client:jar</exclude>
+            <exclude>io.lockservice:lockservice-core</exclude>
+            <exclude>io.lockservice:lockservice-server</exclude>
+            <exclude>io.netty:*</exclude>
+            <exclude>io.vertx:*</exclude>
+          </classpathDependencyExcludes>
+        </configuration>
+        <executions>
+          <execution>
+            <id>jar-tests</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,157 @@
+package io.lockservice.testkit;
+
+import io.lockservice.LockService;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A cell for tests: real replicas in this JVM, each with its own ports and data. The test decides what fails; nothing fails by itself.
+ *
+ * <p>Each client has a name, and reaches the cell through a network of that name. Every call returns after it has taken effect, and throws
+ * {@link IllegalStateException} if that takes more than 30 s. Use the cell from one thread at a time, and not from an event loop.
+ *
+ * <p>Later releases may add methods, so do not implement this interface.
+ */
+public interface TestCell extends AutoCloseable {
+    /** The name of the network that the clients of the application use in the {@linkplain #shared shared} cell. */
+    String APPLICATION = "application";
+
+    /** Starts a cell with three replicas. */
+    static TestCell start() {
+        return builder().start();
+    }
+
+    /** Begins a cell with other settings. */
+    static Builder builder() {
+        return new Builder();
+    }
+
+    /**
+     * Returns the cell that all tests of this JVM share, and starts it at the first call. It lasts until the JVM ends, because frameworks
+     * keep an application running from one test class to the next. Do not close it.
+     *
+     * <p>The first call sets {@code properties(APPLICATION)} as system properties. From then on {@code LockService.connect()} and the
+     * Spring Boot starter use this cell, whatever the environment and the application's files say.
+     */
+    static TestCell shared() {
+        return SharedCell.get();
+    }
+
+    /** Returns the client with this name, and creates it at the first call. It has a lease of 12 s, and is closed with the cell. */
+    LockService client(String name);
+
+    /** Same as {@link #client(String)}, with another lease. It counts only at the first call. */
+    LockService client(String name, Duration lease);
+
+    /**
+     * Returns the properties with which a program's own client uses the network of this name, such as {@code lockservice.urls}. Both
+     * {@code LockService} and the Spring Boot starter read them as system properties. In a secured cell, the name is also the principal.
+     */
+    Map<String, String> properties(String name);
+
+    /** Returns the URLs of all replicas in the order of their ids, which begin with 1. These bypass the networks and their faults. */
+    List<String> urls();
+
+    /** Drops all traffic of this network to these replicas, or to all, until {@link #heal}. Connections stay open but silent. */
+    void partition(String name, int... replicas);
+
+    /** Delays the traffic of this network to these replicas, or to all, in each direction until {@link #heal}. At most a minute. */
+    void delay(String name, Duration delay, int... replicas);
+
+    /** Breaks the open connections of this network to these replicas, or to all. New connections work. */
+    void cut(String name, int... replicas);
+
+    /** Ends the partitions and delays of this network. */
+    void heal(String name);
+
+    /** Stops the keep-alives of a {@link #client} until {@link #resume(String)}, but at most this long. The program's threads go on. */
+    void pause(String name, Duration atMost);
+
+    /** Resumes a paused client. */
+    void resume(String name);
+
+    /** Ends the leases of a {@link #client} at once, so that it loses its locks and registrations. */
+    void expire(String name);
+
+    /** Waits until a replica leads, and returns its id. */
+    int leader();
+
+    /** Kills the leader: it hands nothing over, and its connections break. Returns its id. */
+    int killLeader();
+
+    /** Stops the leader after it has handed over. Returns its id. */
+    int stopLeader();
+
+    /** Pauses the leader for at most this long, as a garbage collection would. Returns its id. */
+    int pauseLeader(Duration atMost);
+
+    /** Lets another replica lead, and returns its id. */
+    int transferLeadership();
+
+    /** Kills a replica, unless it is down. */
+    void kill(int replica);
+
+    /** Stops a replica in an orderly way, unless it is down. */
+    void stop(int replica);
+
+    /** Pauses a replica until {@link #repair}, but at most this long. */
+    void pause(int replica, Duration atMost);
+
+    /** Starts a replica with its data. Stops it first if it is running. */
+    void restart(int replica);
+
+    /** Ends all faults, and waits until all replicas have caught up. */
+    void repair();
+
+    /** Closes every {@link #client}, so that its name is free again. The files stay. */
+    void closeClients();
+
+    /** Closes the clients and the cell, and deletes its data. */
+    @Override
+    void close();
+
+    /** The settings of a cell. Not thread-safe. */
+    final class Builder {
+        private final Map<String, Long> settings = new HashMap<>();
+        private int replicas = 3;
+        private Duration leaderLease = Duration.ofSeconds(1);
+        private boolean isSecured;
+
+        private Builder() {}
+
+        /** The number of replicas, 1 to 7; default 3. One starts faster, but no other can take over from it. */
+        public Builder replicas(int value) {
+            replicas = value;
+            return this;
+        }
+
+        /** How soon another replica takes over from a dead leader: 100 ms to a minute, default 1 s as in production. */
+        public Builder leaderLease(Duration value) {
+            leaderLease = value;
+            return this;
+        }
+
+        /** Whether the cell has TLS, and refuses callers without a certificate; default false. The name {@code operator} may do all. */
+        public Builder secured(boolean value) {
+            isSecured = value;
+            return this;
+        }
+
+        /** Sets a number of the cell's configuration, such as {@code files.maxContentBytes}. */
+        public Builder setting(String key, long value) {
+            settings.put(key, value);
+            return this;
+        }
+
+        /** Starts the cell. Returns when it has a leader. */
+        public TestCell start() {
+            return start(false);
+        }
+
+        TestCell start(boolean lastsUntilExit) {
+            return KitLoader.start(replicas, leaderLease, isSecured, Map.copyOf(settings), lastsUntilExit);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.lockservice.testkit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Lets a test class of JUnit 5 or 6 use the {@linkplain TestCell#shared shared cell}. The cell starts before the application of a
+ * framework, which then uses it. Methods can have a {@link TestCell} as a parameter.
+ *
+ * <p>After each test, the faults end and the cell's {@linkplain TestCell#client clients} are closed. Its files stay. JUnit runs no two such
+ * classes at the same time.
+ */
+@Documented
+@Inherited
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@ExtendWith(TestCellExtension.class)
+@ResourceLock("io.lockservice.testkit.TestCell")
+public @interface WithTestCell {}

@@ -1,0 +1,96 @@
+package io.lockservice.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.CellException;
+import io.lockservice.Hold;
+import io.lockservice.LockService;
+import io.lockservice.UnavailableException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs with the class path of an application: the kit and the self-contained client. */
+@Timeout(120)
+@WithTestCell
+class TestCellIT {
+    @Test
+    void theTestsSeeNoLibraryOfTheCell() {
+        for (String name :
+                List.of("io/vertx/core/Vertx", "io/netty/buffer/ByteBuf", "io/lockservice/server/EmbeddedCell")) {
+            assertNull(getClass().getResource("/" + name + ".class"), name);
+        }
+    }
+
+    @Test
+    void theApplicationFindsTheSharedCellThroughItsNetwork(TestCell cell) throws Exception {
+        try (LockService application = LockService.connect();
+                LockService impatient =
+                        LockService.builder().timeout(Duration.ofSeconds(1)).connect()) {
+            application.write("/ls/local/found", "yes");
+            assertEquals(
+                    "yes",
+                    cell.client("test").read("/ls/local/found").orElseThrow().text());
+            cell.partition(TestCell.APPLICATION);
+            assertThrows(UnavailableException.class, () -> impatient.read("/ls/local/found"));
+            cell.heal(TestCell.APPLICATION);
+            assertTrue(application.delete("/ls/local/found"));
+        }
+        assertThrows(IllegalStateException.class, cell::close);
+        assertThrows(IllegalArgumentException.class, () -> cell.expire(TestCell.APPLICATION));
+    }
+
+    @Test
+    void aLockOutlastsReplicasButNotItsLease(TestCell cell) throws Exception {
+        Hold hold = cell.client("a", Duration.ofMinutes(10)).lock("/ls/local/outlasting");
+        int killed = cell.killLeader();
+        assertNotEquals(killed, cell.leader());
+        cell.restart(killed);
+        cell.cut("a");
+        assertEquals("a", cell.client("b").leader(hold.name()).orElseThrow().client());
+
+        CompletableFuture<ClassLoader> loaderOfListeners = new CompletableFuture<>();
+        hold.onLost(() -> loaderOfListeners.complete(Thread.currentThread().getContextClassLoader()));
+        cell.expire("a");
+        assertSame(getClass().getClassLoader(), loaderOfListeners.get());
+
+        Hold paused = cell.client("c", Duration.ofSeconds(2)).lock(hold.name());
+        cell.pause("c", Duration.ofMinutes(1));
+        cell.client("b").lock(hold.name());
+        assertFalse(paused.isHeld());
+    }
+
+    @Test
+    void aCellOfItsOwnHasTlsAndLimits() throws Exception {
+        try (TestCell cell = TestCell.builder()
+                .replicas(1)
+                .secured(true)
+                .setting("files.maxContentBytes", 4_096)
+                .start()) {
+            LockService billing = cell.client("billing");
+            assertTrue(billing.request("GET", "/v1/whoami", "").contains("\"principal\":\"billing\""));
+            assertEquals(
+                    "content-too-large",
+                    assertThrows(CellException.class, () -> billing.write("/ls/local/large", new byte[5_000]))
+                            .code());
+        }
+        assertThrows(IllegalArgumentException.class, TestCell.builder().replicas(0)::start);
+    }
+
+    @Test
+    void theManualHasTheTestThatRuns() throws Exception {
+        String test = Files.readString(Path.of("src/test/java/com/example/worker/WorkerIT.java"));
+        String printed = test.substring(test.indexOf("import ")).replace("WorkerIT", "WorkerTest");
+        assertTrue(Files.readString(Path.of("../../docs/using/testing.md")).contains(printed));
+    }
+}
