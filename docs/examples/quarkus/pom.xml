@@ -41,6 +41,10 @@
       <artifactId>quarkus-rest-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-smallrye-stork</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-testkit</artifactId>
       <version>0.1.0-SNAPSHOT</version>

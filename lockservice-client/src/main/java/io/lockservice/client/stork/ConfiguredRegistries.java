@@ -125,6 +125,8 @@ public final class ConfiguredRegistries {
         TreeSet<String> known = new TreeSet<>(allowed);
         known.addAll(ACCESS);
         unknown.removeAll(known);
+        // Quarkus repeats the type among the parameters.
+        unknown.remove("type");
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException(
                     "service '" + service + "': " + config.type() + " has no setting " + unknown + ", only " + known);

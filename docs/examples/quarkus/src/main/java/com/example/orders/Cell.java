@@ -3,6 +3,7 @@ package com.example.orders;
 import io.lockservice.Endpoint;
 import io.lockservice.LockService;
 import io.quarkus.runtime.StartupEvent;
+import io.quarkus.vertx.http.HttpServer;
 import io.quarkus.vertx.http.HttpServerStart;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
@@ -34,8 +35,8 @@ public class Cell {
         });
     }
 
-    void register(@ObservesAsync HttpServerStart server, LockService cell) throws InterruptedException {
-        int port = server.options().getPort();
+    void register(@ObservesAsync HttpServerStart start, HttpServer server, LockService cell) throws InterruptedException {
+        int port = server.getPort();
         cell.register("orders", Endpoint.of("port-" + port, "127.0.0.1", port));
     }
 }
