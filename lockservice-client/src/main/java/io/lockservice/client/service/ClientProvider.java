@@ -5,6 +5,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.AccessDefaults;
+import io.lockservice.client.internal.libraries.Shading;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.spi.Provider;
 import io.lockservice.spi.Setting;
@@ -13,8 +14,11 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -42,7 +46,26 @@ public final class ClientProvider implements Provider {
         SessionOptions sessions = value.apply(Setting.LEASE)
                 .map(lease -> named.withLeaseMs(ms(lease)))
                 .orElse(named);
-        return new BlockingService(LockServiceClient.connect(options(given)), sessions, true);
+        return new BlockingService(connectElsewhere(given), sessions, true);
+    }
+
+    /**
+     * Netty leaves thread-local values on the thread that starts it, and a listener in the JDK's flight recorder. In a server that deploys
+     * applications again, either would keep the classes of a closed client for ever.
+     */
+    private static LockServiceClient connectElsewhere(Map<Setting, String> given) {
+        if (Shading.isOn()) {
+            // Shading changes this name, so the host's Netty does not see it.
+            System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        }
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> LockServiceClient.connect(options(given)),
+                            task -> new Thread(task, "lockservice-connect").start())
+                    .join();
+        } catch (CompletionException e) {
+            throw Failures.rethrow(Objects.requireNonNullElse(e.getCause(), e));
+        }
     }
 
     /** The options that {@code LockService.connect()} takes from system properties and variables. */

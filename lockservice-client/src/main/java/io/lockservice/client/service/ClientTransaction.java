@@ -7,7 +7,6 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Pending;
-import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.txn.Guard;
 import io.lockservice.client.txn.Step;
@@ -97,11 +96,11 @@ final class ClientTransaction implements CellTransaction {
     private Supplier<Pending<Map<String, CellFile>>> sending() {
         Transaction all = Transaction.when(guards).then(steps);
         OutcomeUnknownException earlier = unknown;
-        ApiCall<TransactionResult> call =
-                (earlier == null ? all : all.settling(earlier)).call().fencedBy(sequencer);
+        String fence = sequencer;
         Map<String, Function<TransactionResult, CellFile>> wanted = new LinkedHashMap<>(files);
         return () -> {
-            Pending<TransactionResult> sent = calls.client.call(call);
+            Pending<TransactionResult> sent = calls.client.call(
+                    (earlier == null ? all : all.settling(earlier)).call().fencedBy(fence));
             sent.future().onComplete(outcome -> remember(outcome.cause()));
             return sent.map(result -> filesIn(result, wanted));
         };

@@ -53,7 +53,7 @@ final class Failures {
         };
     }
 
-    /** Throws a failure that may be checked: only a leader's work has such a one, and {@code elect} declares it. */
+    /** Throws a failure of another thread as it is. Only a leader's work has checked ones, and {@code elect} declares them. */
     @SuppressWarnings("unchecked")
     static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
         throw (E) failure;

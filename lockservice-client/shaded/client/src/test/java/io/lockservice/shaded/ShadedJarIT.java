@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.process.Backoff;
 import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -137,6 +141,38 @@ class ShadedJarIT {
                 .toString());
         path.add(isFirst ? 0 : path.size(), SHADED);
         run(cell, List.of("the full client is SAFE"), "-cp", String.join(File.pathSeparator, path), "app.Main");
+    }
+
+    /** As when a server deploys an application again: the thread that has used the client lives on. */
+    @Test
+    void aClosedClientLetsItsClassesGo(LockServiceCell cell, @TempDir Path directory) throws Exception {
+        String more = """
+                try (var cell = io.lockservice.LockService.connect(urls)) {
+                    cell.watch("/ls/local/file", file -> {});
+                    cell.transaction().write("/ls/local/file", "text").commit();
+                }
+                """;
+        WeakReference<ClassLoader> loader = runInOwnLoader(cell, compile(directory, more, "-cp", API));
+        for (Backoff backoff = new Backoff(); !loader.refersTo(null); backoff.pause()) {
+            assertFalse(Thread.interrupted());
+            System.gc();
+        }
+    }
+
+    private static WeakReference<ClassLoader> runInOwnLoader(LockServiceCell cell, Path classes) throws Exception {
+        URL[] path = {
+            classes.toUri().toURL(),
+            Path.of(API).toUri().toURL(),
+            Path.of(SHADED).toUri().toURL()
+        };
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
+            Thread.currentThread().setContextClassLoader(loader);
+            loader.loadClass("app.Main").getMethod("main", String[].class).invoke(null, (Object) cell.urls());
+            return new WeakReference<>(loader);
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
     }
 
     private static Path compile(Path directory, String more, String... options) throws IOException {

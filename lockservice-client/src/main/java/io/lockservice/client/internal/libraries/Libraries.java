@@ -57,6 +57,9 @@ public final class Libraries {
             doubtful.stream().filter(Found::isTooOld).forEach(this::warn);
             return started;
         } catch (LinkageError failure) {
+            if (Shading.isOn()) {
+                throw failure;
+            }
             throw explain(failure);
         }
     }
@@ -70,7 +73,7 @@ public final class Libraries {
 
     /** The explanation of {@code failure} if one of the client's libraries has caused it with a {@link LinkageError}, else null. */
     public static @Nullable LibraryException explanationOf(@Nullable Throwable failure) {
-        return causes(failure).anyMatch(Libraries::isOfLibrary)
+        return !Shading.isOn() && causes(failure).anyMatch(Libraries::isOfLibrary)
                 ? CLIENT.explain(Objects.requireNonNull(failure))
                 : null;
     }

@@ -7,7 +7,7 @@ public final class Shading {
     private Shading() {}
 
     /** Whether this is the shaded client. */
-    static boolean isOn() {
+    public static boolean isOn() {
         return Shading.class.getName().contains(PART);
     }
 
