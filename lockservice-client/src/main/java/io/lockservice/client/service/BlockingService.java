@@ -1,7 +1,6 @@
 package io.lockservice.client.service;
 
 import io.lockservice.AsyncLockService;
-import io.lockservice.CellException;
 import io.lockservice.CellFile;
 import io.lockservice.CellTransaction;
 import io.lockservice.Endpoint;
@@ -16,15 +15,16 @@ import io.lockservice.Subscription;
 import io.lockservice.WriteOption;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +38,8 @@ final class BlockingService implements LockService {
     private final boolean ownsClient;
     private final Supplier<Future<Void>> closer = this::shutdown;
 
-    /** The holds that threads have waited for, until they are closed or lost. */
-    private final Map<Taken, Hold> taken = new ConcurrentHashMap<>();
+    /** The holds that threads have waited for, until they are closed or lost. Confined to the loop. */
+    private final Map<Taken, Hold> taken = new HashMap<>();
 
     private record Taken(Thread thread, String name) {}
 
@@ -56,13 +56,6 @@ final class BlockingService implements LockService {
 
     @Override
     public Hold lock(String name, LockOption... options) throws InterruptedException {
-        Hold earlier = taken.get(new Taken(Thread.currentThread(), name));
-        if (earlier != null && earlier.isHeld()) {
-            throw new CellException(
-                    ProblemCode.DEADLOCK.label(),
-                    "this thread holds " + name + " already, and would wait for itself: locks are not reentrant",
-                    null);
-        }
         return take(name, null, List.of(options));
     }
 
@@ -73,11 +66,20 @@ final class BlockingService implements LockService {
 
     private Hold take(String name, @Nullable Duration wait, List<LockOption> options) throws InterruptedException {
         Taken key = new Taken(Thread.currentThread(), name);
-        return calls.await(() -> locks.lock(name, wait, options).map(hold -> {
-            taken.put(key, hold);
-            hold.atEnd(() -> taken.remove(key, hold));
-            return hold;
-        }));
+        return calls.await(() -> {
+            // On the loop, a hold that an interrupt has discarded is closed by now.
+            Hold earlier = taken.get(key);
+            if (wait == null && earlier != null && earlier.isHeld()) {
+                throw new LockServiceException(
+                        ProblemCode.DEADLOCK.label(),
+                        "this thread holds " + name + " already, and would wait for itself: locks are not reentrant");
+            }
+            return locks.lock(name, wait, options).map(hold -> {
+                taken.put(key, hold);
+                hold.atEnd(() -> taken.remove(key, hold));
+                return hold;
+            });
+        });
     }
 
     @Override

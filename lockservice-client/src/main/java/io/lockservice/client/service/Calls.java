@@ -106,8 +106,7 @@ final class Calls {
         }
 
         CompletableFuture<T> start(Supplier<Pending<T>> call) {
-            // Added here, because the thread that adds a stage to a complete future may have to run the program's
-            // stages.
+            // Not on the loop: a thread that adds a stage to a complete future may run the program's stages.
             CompletableFuture<T> unused = result.whenComplete((value, failure) -> {
                 if (!hasEnded) {
                     loop.execute(this::cancel);

@@ -35,7 +35,8 @@ public class Cell {
         });
     }
 
-    void register(@ObservesAsync HttpServerStart start, HttpServer server, LockService cell) throws InterruptedException {
+    void register(@ObservesAsync HttpServerStart start, HttpServer server, LockService cell)
+            throws InterruptedException {
         int port = server.getPort();
         cell.register("orders", Endpoint.of("port-" + port, "127.0.0.1", port));
     }
