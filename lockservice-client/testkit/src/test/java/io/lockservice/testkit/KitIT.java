@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs with the class path of an application: the kit and the self-contained client. */
 @Timeout(120)
 @WithTestCell
-class TestCellIT {
+class KitIT {
     @Test
     void theTestsSeeNoLibraryOfTheCell() {
         for (String name :
