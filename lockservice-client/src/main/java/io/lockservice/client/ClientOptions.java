@@ -36,6 +36,7 @@ public final class ClientOptions {
     private long attemptTimeoutMs = 3_000;
     private long maxBackoffMs = 2_000;
     private int connectTimeoutMs = 1_000;
+    private boolean hasOwnConnectTimeout;
     private int maxConnections = 16;
     private int maxWaitingCalls = 1_024;
     private int driftPercent = 16;
@@ -172,7 +173,11 @@ public final class ClientOptions {
         return this;
     }
 
-    /** How long one replica has to answer before another is tried, in milliseconds; default 3,000. */
+    /**
+     * How long one replica has at most before another is asked as well, in milliseconds; default 3,000. A replica that answers no other
+     * call either has only 300 ms, or twice the time that answers have lately taken. A late answer still counts. Time to wait for a lock
+     * and to send a large body is added.
+     */
     public ClientOptions attemptTimeoutMs(long value) {
         attemptTimeoutMs = positive(value, "attemptTimeoutMs");
         return this;
@@ -184,9 +189,13 @@ public final class ClientOptions {
         return this;
     }
 
-    /** How long a call waits for a connection to a replica before it tries another one, in milliseconds; default 1,000. */
+    /**
+     * How long a call waits for a connection to a replica before it gives that attempt up, in milliseconds. By default it waits 1,000 ms
+     * for a channel, whose opening then goes on, and half of the {@link #operationTimeoutMs} for an HTTP connection.
+     */
     public ClientOptions connectTimeoutMs(int value) {
         connectTimeoutMs = (int) positive(value, "connectTimeoutMs");
+        hasOwnConnectTimeout = true;
         return this;
     }
 
@@ -322,6 +331,12 @@ public final class ClientOptions {
 
     int connectTimeoutMs() {
         return connectTimeoutMs;
+    }
+
+    /** A connection that takes over half of a call's time leaves too little for the round trip of the call. */
+    int longestConnectMs() {
+        long halfMs = Math.min(Integer.MAX_VALUE, operationTimeoutMs / 2);
+        return hasOwnConnectTimeout ? connectTimeoutMs : (int) Math.max(connectTimeoutMs, halfMs);
     }
 
     int maxConnections() {

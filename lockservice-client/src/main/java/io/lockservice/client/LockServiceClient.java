@@ -136,7 +136,7 @@ public final class LockServiceClient implements AutoCloseable {
      */
     public static LockServiceClient connectForFewCalls(ClientOptions options) {
         Loop loop = new ThreadLoop(System::nanoTime, System::currentTimeMillis);
-        Transport transport = new SocketTransport(options.tls(), options.connectTimeoutMs());
+        Transport transport = new SocketTransport(options.tls(), options.longestConnectMs());
         LockServiceClient client = new LockServiceClient(loop, transport, options, chance(), null);
         if (!options.files().isEmpty()) {
             client.renewal = Renewal.begin(options.files());
@@ -162,7 +162,7 @@ public final class LockServiceClient implements AutoCloseable {
         Transport http = new HttpTransport(
                 vertx,
                 options.tls(),
-                options.connectTimeoutMs(),
+                options.longestConnectMs(),
                 Map.of(
                         Lane.KEEP_ALIVE, options.maxWaitingCalls(),
                         Lane.CALL, options.maxConnections(),
@@ -172,7 +172,8 @@ public final class LockServiceClient implements AutoCloseable {
                 options.settings().attemptTimeoutMs(),
                 options.maxWaitingCalls(),
                 options.settings().token(),
-                options.tls());
+                options.tls(),
+                options.settings().operationTimeoutMs());
         return options.channel() ? new ChannelTransport(vertx, loop, settings, http) : http;
     }
 

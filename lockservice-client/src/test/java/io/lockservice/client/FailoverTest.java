@@ -323,12 +323,21 @@ class FailoverTest {
     void leavesAReplicaThatDoesNotAnswer() {
         fixture.network.replica(ClientFixture.A, ReplicaMode.SILENT);
         Future<Response> first = client.execute(WRITE);
-        fixture.time.advanceMs(2_999);
+        fixture.time.advanceMs(299);
         assertEquals(List.of(ClientFixture.A), asked());
         fixture.time.advanceMs(10);
         assertTrue(first.succeeded());
         fixture.now(client.execute(WRITE));
         assertEquals(List.of(ClientFixture.A, ClientFixture.B, ClientFixture.B), asked());
+    }
+
+    @Test
+    void aShortAttemptTimeoutAsksTheNextReplicaSooner() {
+        fixture.network.replica(ClientFixture.A, ReplicaMode.SILENT);
+        ClientOptions options =
+                ClientOptions.of(ClientFixture.A, ClientFixture.B).attemptTimeoutMs(50);
+        fixture.now(fixture.client(fixture.time.machine(), options).execute(WRITE));
+        assertEquals(List.of(ClientFixture.A, ClientFixture.B), asked());
     }
 
     @Test
@@ -394,7 +403,7 @@ class FailoverTest {
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(3_600);
         assertTrue(write.succeeded());
-        assertEquals(2, asked().size());
+        assertEquals(List.of(ClientFixture.A, ClientFixture.B, ClientFixture.C, ClientFixture.A), asked());
         fixture.time.advanceMs(10_000);
         assertEquals(1, fixture.cell.writes("/ls/local/x"));
     }
@@ -403,7 +412,7 @@ class FailoverTest {
     void tellsTheReplicaAShorterTimeoutThanItsOwn() {
         fixture.now(client.execute(WRITE));
         Call call = fixture.network.calls().get(0);
-        assertEquals(3_000, call.timeoutMs());
+        assertEquals(9_980, call.timeoutMs(), "almost the whole time of the operation");
         assertEquals("2250", call.headers().get("Lockservice-Timeout-Ms"));
     }
 

@@ -14,6 +14,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -85,6 +86,8 @@ public record Tls(
      */
     public ClientSSLOptions options() {
         ClientSSLOptions options = new ClientSSLOptions().setHostnameVerificationAlgorithm(verifyHostName ? HTTPS : "");
+        // Each call has a timeout of its own. A handshake that ends later serves the next call.
+        options.setSslHandshakeTimeout(1).setSslHandshakeTimeoutUnit(TimeUnit.MINUTES);
         if (authority != null) {
             options.setTrustOptions(authority.value());
         }

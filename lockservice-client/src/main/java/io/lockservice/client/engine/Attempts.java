@@ -8,13 +8,14 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.engine.OpenAttempts.Attempt;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.internal.libraries.LibraryException;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.NotSentException;
-import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
@@ -28,11 +29,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one operation, one after the other, all with the same idempotency key. Confined to the loop.
+ * The attempts of one operation, all with the same idempotency key. The first final answer counts. Confined to the loop.
  *
  * <p>Only an answer from the cell is final, see {@link Verdict} and {@link OwnCell}. After any other outcome the operation is retried at another
  * replica: at once until every replica was tried, then after growing pauses, until the deadline. Time during which the machine
- * was suspended counts towards the deadline.
+ * was suspended counts towards the deadline. A late attempt stays open while the next replica is asked, see {@link OpenAttempts}.
  *
  * <p>A 401 is final only when every replica was asked, because a new token reaches one before the others. If the client gets new
  * tokens and was accepted before, it goes on until the deadline, each time with its latest token.
@@ -55,14 +56,19 @@ public final class Attempts {
     private final @Nullable String key;
     private final Map<String, String> headers;
     private final Promise<Failover.Answered> promise = Promise.promise();
-    private final @Nullable Push push;
+    private final Consumer<Response> interim;
+    private final OpenAttempts open;
     private final Backoff pauses;
     private final long startNanos;
     private final long firstSentNanos;
     private final long deadlineNanos;
-    private @Nullable Address lastFailed;
+    private Consumer<Failover.Answered> furtherAnswers = answered -> {};
+    private @Nullable Attempt latest;
     private int tried;
+
+    /** Whether an attempt that is no longer open may have been executed. */
     private boolean mayBeDone;
+
     private boolean isKeySpent;
 
     /** Whether a replica has said that it knows no leader. That tells more than the silence of the replicas that are down. */
@@ -70,6 +76,9 @@ public final class Attempts {
 
     private @Nullable Throwable lastFailure;
     private Loop.@Nullable Timer timer;
+
+    /** How the operation ends unless an open attempt brings a final answer. Null while further attempts may be sent. */
+    private @Nullable Runnable ending;
 
     /** The latest 401, unless a replica has accepted the client since. */
     private @Nullable RefusedIdentity refusedIdentity;
@@ -84,9 +93,8 @@ public final class Attempts {
             Map<String, String> headers,
             long deadlineNanos,
             @Nullable Consumer<Response> interim) {
-        this.push = interim == null
-                ? null
-                : new Push(reply -> failover.loop().answer(() -> interim.accept(reply)), promise.future());
+        this.interim = interim == null ? reply -> {} : reply -> failover.loop().answer(() -> interim.accept(reply));
+        this.open = new OpenAttempts(failover, operation);
         this.failover = failover;
         this.operation = operation;
         this.key = key;
@@ -97,6 +105,10 @@ public final class Attempts {
         this.firstSentNanos = earlierNanos == null ? startNanos : earlierNanos;
         this.mayBeDone = earlierNanos != null;
         this.deadlineNanos = deadlineNanos;
+        promise.future().onComplete(result -> {
+            stopTimer();
+            open.ended(interim != null && result.failed());
+        });
     }
 
     /**
@@ -128,13 +140,11 @@ public final class Attempts {
 
     /** Stops retrying and fails the future with {@code why}. The cell may still execute an attempt that was already sent. */
     public void cancel(RuntimeException why) {
-        stopTimer();
         promise.tryFail(why);
     }
 
     /** Fails the operation because the client was closed. */
     void clientClosed() {
-        stopTimer();
         refusedIdentity = null;
         lastFailure = new IllegalStateException("this client was closed");
         if (tried > 0 && operation.isWrite() && key != null) {
@@ -150,30 +160,73 @@ public final class Attempts {
         send();
     }
 
+    /** {@code taker} gets the successful answers that arrive after the operation has ended. */
+    void furtherAnswersTo(Consumer<Failover.Answered> taker) {
+        furtherAnswers = taker;
+    }
+
+    /** Asks further replicas at once, until a majority has an open attempt. One of those serves if the cell does. */
+    void askMajority() {
+        if (!promise.future().isComplete() && open.mayScout()) {
+            int majority = failover.endpoints().size() / 2 + 1;
+            for (int more = majority - open.busy().size(); more > 0; more--) {
+                send();
+            }
+        }
+    }
+
+    /** Another replica has answered while this one was silent, so an attempt that waits there goes elsewhere. */
+    void leave(Address silent) {
+        if (promise.future().isComplete() || ending != null || !isWaitingForLatest() || !open.waitsFor(silent)) {
+            return;
+        }
+        if (!operation.timing().once()) {
+            send();
+        } else if (operation.timing().waitMs() > 0) {
+            timedOut();
+        }
+    }
+
+    /** False during the pause after a failure. */
+    private boolean isWaitingForLatest() {
+        return !open.isEmpty() && open.latest().equals(latest);
+    }
+
     private void next(long atLeastMs) {
         long nowNanos = failover.loop().elapsedNanos();
         long leftMs = leftMs(nowNanos);
         int beyondFirstRound = tried - failover.endpoints().size() + 1;
-        long pauseMs = Math.max(
-                failover.endpoints().choose(nowNanos, lastFailed).waitMs(),
-                pauses.delayMs(Math.max(0, beyondFirstRound)));
+        Endpoints.Choice soonest = failover.endpoints().choose(nowNanos, open.busy());
+        long pauseMs = Math.max(soonest == null ? 0 : soonest.waitMs(), pauses.delayMs(Math.max(0, beyondFirstRound)));
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauses.cap(pauseMs)));
-        boolean isTooLate = atLeastMs > 0 && isDoneOnce() && !mayBeDone && leftMs / 2 < SHORTEST_WRITE_MS;
-        if (leftMs <= LAST_MOMENT_MS || operation.timing().once()) {
-            giveUp();
+        boolean isTooLate = atLeastMs > 0 && isDoneOnce() && !isInDoubt() && leftMs / 2 < SHORTEST_WRITE_MS;
+        if (leftMs <= LAST_MOMENT_MS || operation.timing().once() || isRefusedByAll()) {
+            endWith(this::giveUp);
         } else if (unasked() != null) {
             send();
-        } else if (refusedIdentity != null && !waitsForIdentity()) {
-            giveUp();
         } else if (isTooLate) {
             // A caller that tries again at once must still have paused.
-            timer = failover.loop().after(Math.min(pauseMs, leftMs), this::giveUp);
+            after(pauseMs, this::giveUp);
         } else if (pauseMs > 0) {
             // Wait at most half of the time left, so that there is always a last attempt before the deadline.
-            timer = failover.loop().after(Math.min(pauseMs, leftMs / 2), this::send);
+            after(Math.min(pauseMs, leftMs / 2), this::send);
         } else {
             send();
         }
+    }
+
+    /** Sends nothing more, but gives the open attempts time: a refusal of one attempt says nothing about another. */
+    private void endWith(Runnable end) {
+        if (open.isEmpty()) {
+            end.run();
+        } else if (ending == null) {
+            ending = end;
+            after(Math.max(open.overdueMs(), failover.connectMs()), end);
+        }
+    }
+
+    private boolean isRefusedByAll() {
+        return refusedIdentity != null && unasked() == null && !waitsForIdentity();
     }
 
     /** The next replica to ask after a 401; null if there was none, or if all were asked. */
@@ -187,45 +240,105 @@ public final class Attempts {
     }
 
     private void send() {
-        timer = null;
         if (promise.future().isComplete()) {
             return;
         }
         long sentNanos = failover.loop().elapsedNanos();
         long leftMs = leftMs(sentNanos);
         if (leftMs <= 0) {
-            giveUp();
+            timedOut();
             return;
         }
-        tried++;
-        int attempt = tried;
-        long timeoutMs = Math.min(
-                leftMs, failover.attemptMs(operation) + operation.timing().waitMs());
+        if (isRefusedByAll() || (!open.isEmpty() && leftMs <= LAST_MOMENT_MS)) {
+            endWith(this::timedOut);
+            return;
+        }
+        open.blameOverdue();
         Address unasked = unasked();
-        Address address = unasked != null
-                ? unasked
-                : failover.cell()
-                        .choose(failover.endpoints()
-                                .choose(sentNanos, lastFailed)
-                                .address());
+        Address address = unasked != null ? unasked : open.choose(sentNanos);
+        if (address == null) {
+            // A member may be found meanwhile.
+            after(open.lateMs(), this::send);
+            return;
+        }
         if (refusedIdentity != null) {
             refusedIdentity.asked().add(address);
         }
-        timer = failover.loop().after(timeoutMs, () -> failed(attempt, address, sentNanos, late(address, timeoutMs)));
-        Call call = failover.call(address, operation.timing().lane(), operation, headers, timeoutMs, push);
+        tried++;
+        mayBeDone |= open.makeRoom(address);
+        Attempt attempt = open.add(address, sentNanos);
+        latest = attempt;
+        after(open.lateMs() - open.quietMs(), this::look);
+        // The transport gives up a moment sooner, because only it knows whether the call was sent.
+        long timeoutMs = leftMs(sentNanos);
+        timeoutMs -= timeoutMs > SHORTEST_WRITE_MS ? LAST_MOMENT_MS : 0;
+        Call call = failover.call(
+                address,
+                operation.timing().lane(),
+                operation,
+                headers,
+                timeoutMs,
+                open.cellMs(),
+                attempt.push(interim));
         failover.transport().send(call).onComplete((response, failure) -> {
             if (response != null) {
-                failover.loop().answer(() -> answered(attempt, address, sentNanos, response));
+                failover.loop().answer(() -> answered(attempt, response));
             } else if (failure != null) {
-                failover.loop().execute(() -> failed(attempt, address, sentNanos, failure));
+                failover.loop().execute(() -> failed(attempt, failure, 0));
             }
         });
+    }
+
+    /** Decides whether to wait on for the latest attempt. */
+    private void look() {
+        long quietMs = open.quietMs();
+        boolean isOnce = operation.timing().once();
+        boolean isKeepAlive = operation.timing().lane() == Lane.KEEP_ALIVE;
+        long limitMs = isOnce ? open.overdueMs() : failover.attemptMs(operation);
+        boolean seemsSilent = open.seemsSilent();
+        if (leftMs(failover.loop().elapsedNanos()) <= 0) {
+            timedOut();
+        } else if (quietMs < limitMs && !(seemsSilent && (isOnce ? isKeepAlive : open.mayScout()))) {
+            long lateMs = open.lateMs();
+            after(quietMs < lateMs ? lateMs - quietMs : Math.min(lateMs, limitMs - quietMs), this::look);
+        } else if (isOnce) {
+            failover.blame(open.latest().address, open.latest().sentNanos);
+            timedOut();
+        } else {
+            send();
+            if (isKeepAlive && seemsSilent) {
+                askMajority();
+            }
+        }
+    }
+
+    private void timedOut() {
+        // An earlier failure tells the caller more.
+        if (lastFailure == null && !open.isEmpty()) {
+            Attempt last = open.latest();
+            long ms = TimeUnit.NANOSECONDS.toMillis(failover.loop().elapsedNanos() - last.sentNanos);
+            lastFailure = new TimeoutException(last.address + " did not answer within " + ms + " ms");
+        }
+        open.blameOverdue();
+        giveUp();
+    }
+
+    /** Sets the one timer, at the latest for the deadline. */
+    private void after(long delayMs, Runnable step) {
+        stopTimer();
+        long leftMs = leftMs(failover.loop().elapsedNanos());
+        timer = failover.loop().after(Math.max(0, Math.min(delayMs, leftMs)), step);
     }
 
     /** The time left. A write that may have been executed is not retried once the cell may have forgotten its key. */
     private long leftMs(long nowNanos) {
         long leftNanos = deadlineNanos - nowNanos;
-        return Loop.ceilMs(mayBeDone && isDoneOnce() ? Math.min(leftNanos, repeatableNanos(nowNanos)) : leftNanos);
+        return Loop.ceilMs(isInDoubt() ? Math.min(leftNanos, repeatableNanos(nowNanos)) : leftNanos);
+    }
+
+    /** Whether this is a write that may have been executed, or may still be. */
+    private boolean isInDoubt() {
+        return isDoneOnce() && (mayBeDone || !open.isEmpty());
     }
 
     private long repeatableNanos(long nowNanos) {
@@ -236,92 +349,97 @@ public final class Attempts {
         return operation.isWrite() && key != null;
     }
 
-    /** A final answer to an earlier attempt that timed out counts as well, because all attempts are the same operation. */
-    private void answered(int attempt, Address address, long sentNanos, Response response) {
+    /** A final answer to any attempt counts, because all attempts are the same operation. */
+    private void answered(Attempt attempt, Response response) {
+        Address address = attempt.address;
         Verdict verdict = response.verdict(operation.path());
         if (verdict == Verdict.NOT_THE_CELL) {
             // Not a replica, but a proxy for example. Its Retry-After counts only after every replica was tried.
             boolean isLast = tried >= failover.endpoints().size();
-            failed(
-                    attempt,
-                    address,
-                    sentNanos,
-                    Verdict.notTheCell(address, response),
-                    isLast ? retryAfterMs(response) : 0);
+            failed(attempt, Verdict.notTheCell(address, response), isLast ? retryAfterMs(response) : 0);
             return;
         }
+        boolean counts = open.remove(attempt) && !promise.future().isComplete();
         LockServiceException otherCell = failover.cell().judge(address, response);
         if (otherCell != null) {
-            if (attempt == tried && !promise.future().isComplete()) {
-                stopTimer();
+            if (counts) {
                 // An attempt from before the client knew an id has run there.
                 mayBeDone |= !response.refusesCellId();
                 lastFailure = otherCell;
-                blame(address, sentNanos);
-                next(0);
+                goOnAfter(attempt, 0);
             }
             return;
         }
-        failover.saw(response);
         boolean isNotAReplica = response.status() == UNAUTHORIZED;
-        boolean isFinal = !isNotAReplica && (verdict == Verdict.DONE || verdict == Verdict.REFUSED);
-        if (isFinal) {
+        if (!isNotAReplica && (verdict == Verdict.DONE || verdict == Verdict.REFUSED)) {
             failover.retries().identityAccepted();
-            failover.endpoints().succeeded(address);
-        }
-        if (promise.future().isComplete() || (attempt != tried && !isFinal)) {
+            Set<Address> silent = failover.served(address, attempt.tookMs());
+            failover.saw(response);
+            finalAnswer(attempt, response, verdict);
+            failover.leave(silent);
             return;
         }
-        stopTimer();
-        if (isNotAReplica) {
+        failover.saw(response);
+        if (counts && isNotAReplica) {
             // The credentials became invalid while the write waited at the replica.
             mayBeDone |= response.header("Lockservice-Outcome") != null;
-            identityRefused(address, sentNanos, Problems.of(response));
-            return;
-        }
-        refusedIdentity = null;
-        if (verdict == Verdict.DONE) {
-            // A wait for a lock continues with the same key.
-            isKeySpent = isOnlyAttempt(response) && response.status() != ACCEPTED;
-            promise.complete(new Failover.Answered(response, startNanos, sentNanos));
-        } else if (isFinal) {
-            refused(address, response);
-        } else {
+            identityRefused(attempt, Problems.of(response));
+        } else if (counts) {
+            refusedIdentity = null;
             mayBeDone |= verdict != Verdict.BUSY;
             lastFailure = Problems.of(response);
             hasNoLeader |= Problems.isCode(lastFailure, ProblemCode.NO_LEADER);
-            blame(address, sentNanos);
-            next(verdict == Verdict.BUSY && !hasOthersToAsk(response) ? retryAfterMs(response) : 0);
+            goOnAfter(attempt, verdict == Verdict.BUSY && !hasOthersToAsk(response) ? retryAfterMs(response) : 0);
         }
     }
 
-    private void identityRefused(Address address, long sentNanos, LockServiceException refusal) {
-        refusedIdentity =
-                new RefusedIdentity(refusal, refusedIdentity == null ? new HashSet<>() : refusedIdentity.asked());
-        refusedIdentity.asked().add(address);
+    private void finalAnswer(Attempt attempt, Response response, Verdict verdict) {
+        Failover.Answered answered = new Failover.Answered(response, startNanos, attempt.sentNanos);
+        refusedIdentity = null;
+        if (promise.future().isComplete()) {
+            if (verdict == Verdict.DONE) {
+                furtherAnswers.accept(answered);
+            }
+        } else if (verdict == Verdict.DONE) {
+            // A wait for a lock continues with the same key.
+            isKeySpent = isOnlyAttempt(response) && response.status() != ACCEPTED;
+            promise.complete(answered);
+        } else {
+            refused(response, true);
+        }
+    }
+
+    private void identityRefused(Attempt attempt, LockServiceException refusal) {
+        refusedIdentity = new RefusedIdentity(
+                refusal, refusedIdentity == null ? new HashSet<>(open.addresses()) : refusedIdentity.asked());
+        refusedIdentity.asked().add(attempt.address);
         failover.retries().identityRefused(refusal);
         if (failover.retries().wasAccepted()) {
-            failover.retries().report(LOG, address + " no longer accepts this client", refusal, 1);
+            failover.retries().report(LOG, attempt.address + " no longer accepts this client", refusal, 1);
         }
-        blame(address, sentNanos);
-        next(0);
+        goOnAfter(attempt, 0);
     }
 
-    /** A refusal says nothing of earlier attempts if it came before the log, or so late that the cell may have forgotten the key. */
-    private void refused(Address address, Response response) {
-        boolean isInDoubt = mayBeDone && isDoneOnce();
+    /**
+     * A refusal says nothing of other attempts if it came before the log, or so late that the cell may have forgotten the key.
+     *
+     * @param mayWait whether to wait for the open attempts if they leave the outcome in doubt
+     */
+    private void refused(Response response, boolean mayWait) {
+        boolean isInDoubt = isInDoubt();
         LockServiceException refusal = isInDoubt ? Problems.afterUnknownAttempt(response) : Problems.of(response);
         boolean isBeforeLog = Finality.of(refusal).isBeforeLog();
         isKeySpent = isOnlyAttempt(response) && !isBeforeLog;
         lastFailure = refusal;
         if (!isInDoubt || (!isBeforeLog && repeatableNanos(failover.loop().elapsedNanos()) > 0)) {
-            promise.fail(refusal);
-        } else if (operation.timing().firstSentNanos() == null) {
-            giveUp();
-        } else {
+            promise.tryFail(refusal);
+        } else if (operation.timing().firstSentNanos() != null) {
             // The caller repeats a write to learn its outcome. It would only ask again, without a pause.
-            lastFailed = address;
             next(retryAfterMs(response));
+        } else if (mayWait) {
+            endWith(() -> refused(response, false));
+        } else {
+            giveUp();
         }
     }
 
@@ -340,15 +458,10 @@ public final class Attempts {
         return TimeUnit.SECONDS.toMillis(Math.max(0, response.number("Retry-After", 0)));
     }
 
-    private void failed(int attempt, Address address, long sentNanos, Throwable failure) {
-        failed(attempt, address, sentNanos, failure, 0);
-    }
-
-    private void failed(int attempt, Address address, long sentNanos, Throwable failure, long atLeastMs) {
-        if (attempt != tried || promise.future().isComplete()) {
+    private void failed(Attempt attempt, Throwable failure, long atLeastMs) {
+        if (!open.remove(attempt) || promise.future().isComplete()) {
             return;
         }
-        stopTimer();
         mayBeDone |= !(failure instanceof NotSentException);
         LibraryException unfit = Libraries.explanationOf(failure);
         if (unfit != null) {
@@ -359,16 +472,20 @@ public final class Attempts {
         }
         // Keep the previous failure if this attempt only ran out of the call's time. The previous failure tells the
         // caller more.
-        boolean isCutShort =
-                failure instanceof TimeoutException && leftMs(failover.loop().elapsedNanos()) <= 0;
+        boolean isCutShort = (failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException)
+                && leftMs(failover.loop().elapsedNanos()) <= LAST_MOMENT_MS;
         lastFailure = isCutShort && lastFailure != null ? lastFailure : failure;
-        blame(address, sentNanos);
-        next(atLeastMs);
+        goOnAfter(attempt, atLeastMs);
     }
 
-    private void blame(Address address, long sentNanos) {
-        lastFailed = address;
-        failover.blame(address, sentNanos);
+    /** An attempt has ended without a final answer. If there is a later one, that decides about the next step. */
+    private void goOnAfter(Attempt attempt, long atLeastMs) {
+        failover.blame(attempt.address, attempt.sentNanos);
+        if (ending != null) {
+            endWith(ending);
+        } else if (attempt.equals(latest)) {
+            next(atLeastMs);
+        }
     }
 
     private void giveUp() {
@@ -377,7 +494,7 @@ public final class Attempts {
         }
         String tries = " after " + tried + (tried == 1 ? " attempt" : " attempts") + "; the last: "
                 + (lastFailure == null ? "none" : lastFailure.getMessage());
-        if (mayBeDone && operation.isWrite() && key != null) {
+        if (isInDoubt()) {
             boolean isKept = repeatableNanos(failover.loop().elapsedNanos()) > 0;
             promise.tryFail(new OutcomeUnknownException(
                     "no answer" + tries + ". It may have been executed: "
@@ -402,9 +519,5 @@ public final class Attempts {
             timer.cancel();
             timer = null;
         }
-    }
-
-    private static Throwable late(Address address, long timeoutMs) {
-        return new TimeoutException(address + " did not answer within " + timeoutMs + " ms");
     }
 }

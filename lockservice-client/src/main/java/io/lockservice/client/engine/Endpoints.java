@@ -4,6 +4,7 @@ import io.lockservice.client.Backoff;
 import io.lockservice.client.Loop;
 import io.lockservice.client.transport.Address;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas that a client knows, and which of them to ask next: the leader if it is known and has not failed recently, else
- * the replica that worked last, else the others in order. A replica that failed is avoided for a time that doubles with each
+ * the replica that worked last, else the others in order, those with the fewest failures first. A replica that failed is avoided for a time that doubles with each
  * failure. All operations of a client share this state. Confined to the loop.
  */
 final class Endpoints {
@@ -43,27 +44,29 @@ final class Endpoints {
     }
 
     /**
-     * Chooses the replica to ask at {@code nowNanos}. {@code avoided} has just failed the operation, and is not chosen if
-     * another replica is ready. If no replica is ready, chooses the one whose pause ends first.
+     * Chooses the replica to ask at {@code nowNanos}; null if all are among {@code passed}. If no replica is ready, chooses the one
+     * whose pause ends first.
      */
-    Choice choose(long nowNanos, @Nullable Address avoided) {
+    @Nullable
+    Choice choose(long nowNanos, Set<Address> passed) {
         Endpoint known = leader;
-        if (known != null && !known.address.equals(avoided) && known.isWorthADetour(nowNanos)) {
+        if (known != null && !passed.contains(known.address) && known.isWorthADetour(nowNanos)) {
             return new Choice(known.address, 0);
         }
         int first = endpoints.indexOf(current);
-        Endpoint best = current;
+        Endpoint best = null;
         for (int i = 0; i < endpoints.size(); i++) {
             Endpoint each = endpoints.get((first + i) % endpoints.size());
-            boolean ready = each.waitNanos(nowNanos) == 0;
-            if (ready && !each.address.equals(avoided)) {
-                return new Choice(each.address, 0);
-            }
-            if (each.waitNanos(nowNanos) < best.waitNanos(nowNanos)) {
+            if (!passed.contains(each.address) && (best == null || each.isBetterThan(best, nowNanos))) {
                 best = each;
             }
         }
-        return new Choice(best.address, Loop.ceilMs(best.waitNanos(nowNanos)));
+        return best == null ? null : new Choice(best.address, Loop.ceilMs(best.waitNanos(nowNanos)));
+    }
+
+    /** The replica to ask first. */
+    Address best(long nowNanos) {
+        return Objects.requireNonNull(choose(nowNanos, Set.of())).address();
     }
 
     /** A replica that is not among {@code asked}; null if there is none. */
@@ -157,6 +160,11 @@ final class Endpoints {
 
         boolean isWorthADetour(long nowNanos) {
             return failures == 0 || nowNanos - detourUntilNanos >= 0;
+        }
+
+        boolean isBetterThan(Endpoint other, long nowNanos) {
+            long soonerNanos = other.waitNanos(nowNanos) - waitNanos(nowNanos);
+            return soonerNanos == 0 ? failures < other.failures : soonerNanos > 0;
         }
 
         long waitNanos(long nowNanos) {

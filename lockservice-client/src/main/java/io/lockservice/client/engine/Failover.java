@@ -51,6 +51,7 @@ public final class Failover {
     private final LongConsumer epochSeen;
     private final Observers observers;
     private final Retries retries;
+    private final Pace pace = new Pace();
     private final AtomicLong keys = new AtomicLong();
     private final Set<Attempts> open = new LinkedHashSet<>();
     private int waits;
@@ -218,8 +219,9 @@ public final class Failover {
 
     /** Sends a read to one replica, without retries. The future completes on the loop, and fails if another cell answers. */
     Future<Response> sendOnce(Address address, Lane lane, Operation read) {
-        long timeoutMs = settings.attemptTimeoutMs() + read.timing().waitMs();
-        Future<Response> sent = transport.send(call(address, lane, read, read.headers(), timeoutMs, null));
+        long attemptMs = Math.max(settings.attemptTimeoutMs(), pace.slowMs());
+        long timeoutMs = attemptMs + read.timing().waitMs();
+        Future<Response> sent = transport.send(call(address, lane, read, read.headers(), timeoutMs, attemptMs, null));
         return loop.within(timeoutMs, sent)
                 .compose(over -> sent.isComplete() ? sent : Future.<Response>failedFuture(new TimeoutException()))
                 .compose(response -> {
@@ -230,13 +232,14 @@ public final class Failover {
                 });
     }
 
-    /** One attempt of {@code operation}. */
+    /** One attempt of {@code operation}. The replica should answer within {@code cellMs}, in addition to its wait. */
     Call call(
             Address address,
             Lane lane,
             Operation operation,
             Map<String, String> headers,
             long timeoutMs,
+            long cellMs,
             @Nullable Push push) {
         Map<String, String> sent = new LinkedHashMap<>(headers);
         String authorization = settings.isTrusted(address) ? settings.token().next() : null;
@@ -247,8 +250,8 @@ public final class Failover {
         if (!cellId.isEmpty()) {
             sent.putIfAbsent(Call.CELL_ID, cellId);
         }
-        // A replica without a leader must report that before this attempt times out, or its answer would be lost.
-        long serverMs = Math.min(timeoutMs, attemptMs(operation)) * 3 / 4;
+        // A replica without a leader must report that before it is asked again, and before the attempt times out.
+        long serverMs = Math.min(timeoutMs, cellMs) * 3 / 4;
         sent.put("Lockservice-Timeout-Ms", Long.toString(Math.max(1, Math.min(MAX_SERVER_WAIT_MS, serverMs))));
         return new Call(address, lane, operation.method(), operation.path(), sent, operation.body(), timeoutMs, push);
     }
@@ -258,6 +261,34 @@ public final class Failover {
         endpoints.failed(address, sentNanos, loop.elapsedNanos());
         cell.missed(address);
         members.probeAll();
+    }
+
+    /** The replica has given a final answer, see {@link Pace#answered}. Returns the replicas that count as silent from now on. */
+    Set<Address> served(Address address, long tookMs) {
+        Map<Address, Long> overtaken = pace.answered(address, tookMs, loop.elapsedNanos());
+        overtaken.forEach(this::blame);
+        endpoints.succeeded(address);
+        return overtaken.keySet();
+    }
+
+    /** Moves the operations that wait for these replicas to others. A long wait would notice the silence only at its end. */
+    void leave(Set<Address> silent) {
+        for (Address address : silent) {
+            List.copyOf(open).forEach(each -> each.leave(address));
+        }
+    }
+
+    void probeMembers() {
+        members.probeAll();
+    }
+
+    /** How long a connection takes at most by default, after which a call is known not to have been sent. */
+    long connectMs() {
+        return settings.operationTimeoutMs() / 2;
+    }
+
+    Pace pace() {
+        return pace;
     }
 
     Backoff pauses(Operation operation) {

@@ -10,12 +10,13 @@ import io.lockservice.client.transport.Lane;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a session alive (Burrows, section 2.8). There is always one keep-alive that waits at the cell, so that the cell can
  * deliver events at once. The next one acknowledges them. After a failure, a keep-alive that does not wait is retried at all
- * replicas until one answers. Confined to the loop.
+ * replicas until one answers. If the waiting one is late, that goes to a majority at once. Every answer renews the lease. Confined to the loop.
  *
  * <p>If no keep-alive fails, half of the lease is always left: programs may reserve that much to stop in time. The lease counts
  * from when the answered keep-alive was sent, plus the time for which the cell says that it waited. A cell of an earlier
@@ -98,12 +99,18 @@ public final class KeepAlives {
         return TimeUnit.NANOSECONDS.toMillis(lease.remainingNanos(loop.nanoTime(), loop.sleptNanos()));
     }
 
-    private void send(boolean waits) {
+    private Attempts send(boolean waits) {
         long waitMs = waits ? waitMs() : 0;
         waitedNanos = waits ? loop.elapsedNanos() : waitedNanos;
         ApiCall<SessionApi.KeptAlive> call = keepAlive(waitMs);
         Attempts started = failover.start(call.operation());
         attempts = started;
+        started.furtherAnswersTo(answered -> {
+            if (!stopped) {
+                // Its events come again, because they are not acknowledged.
+                extendLease(call.read(answered.response()), answered.sentNanos());
+            }
+        });
         started.future().onComplete((answered, failure) -> {
             if (stopped) {
                 return;
@@ -114,6 +121,7 @@ public final class KeepAlives {
                 failed(failure, waits);
             }
         });
+        return started;
     }
 
     /**
@@ -126,13 +134,7 @@ public final class KeepAlives {
         long attemptMs = Math.max(200, leaseMs / 6);
         boolean waits = waitMs > 0;
         Operation.Timing timing = new Operation.Timing(
-                waits ? attemptMs : leaseMs,
-                attemptMs,
-                waitMs,
-                Math.max(50, leaseMs / 24),
-                Lane.KEEP_ALIVE,
-                waits,
-                null);
+                leaseMs, attemptMs, waitMs, Math.max(50, leaseMs / 24), Lane.KEEP_ALIVE, waits, null);
         return SessionApi.keepAlive(session, ack, timing);
     }
 
@@ -144,16 +146,22 @@ public final class KeepAlives {
     }
 
     private void renewed(SessionApi.KeptAlive kept, long sentNanos, long askedMs) {
+        long tookMs = extendLease(kept, sentNanos);
+        boolean isNews = takeIn(kept.events());
+        if (!stopped) {
+            next(tookMs, askedMs, isNews);
+        }
+    }
+
+    /** Returns how long the answer took, in milliseconds. */
+    private long extendLease(SessionApi.KeptAlive kept, long sentNanos) {
         leaseMs = Math.max(1, Objects.requireNonNullElse(kept.leaseMs(), leaseMs));
         long remainingMs = Math.min(leaseMs, Objects.requireNonNullElse(kept.remainingMs(), leaseMs));
         cellTellsWaits = kept.waitedMs() != null;
         long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - sentNanos);
         long waitedMs = Math.max(0, Math.min(tookMs, Objects.requireNonNullElse(kept.waitedMs(), 0L)));
         answers.renewed(Lease.endNanos(sentNanos, waitedMs + remainingMs, driftPercent));
-        boolean isNews = takeIn(kept.events());
-        if (!stopped) {
-            next(tookMs, askedMs, isNews);
-        }
+        return tookMs;
     }
 
     private boolean takeIn(List<SessionApi.Event> events) {
@@ -198,7 +206,10 @@ public final class KeepAlives {
             return;
         }
         if (waited) {
-            send(false);
+            Attempts retry = send(false);
+            if (failure.getCause() instanceof TimeoutException) {
+                retry.askMajority();
+            }
         } else {
             timer = loop.after(pauseMs(), () -> send(false));
         }

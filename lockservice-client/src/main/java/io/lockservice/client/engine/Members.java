@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One request always waits for a change of the members, because an idle client could otherwise miss a whole replacement.
  *
  * <p>An address that the cell reports may be unreachable from here, or belong to another cell, as {@code 127.0.0.1} does. So no call goes
- * there until this cell has answered a probe there. The leader is probed at once, and the others only when a replica has failed.
+ * there until this cell has answered a probe there. The leader is probed at once, and the others only when a replica has failed or is late.
  */
 final class Members {
     /** A program that ends sooner sends no request for the members. */
@@ -100,7 +100,7 @@ final class Members {
         }
     }
 
-    /** A replica has failed, so the client may soon need the members that it has not used yet. */
+    /** A replica has failed or is late, so the client may soon need the members that it has not used yet. */
     void probeAll() {
         members.forEach(this::probe);
     }
@@ -114,8 +114,7 @@ final class Members {
     }
 
     private void lookAfter(long delayMs) {
-        nextLook = loop.after(
-                delayMs, () -> look(endpoints.choose(loop.elapsedNanos(), null).address(), new HashSet<>()));
+        nextLook = loop.after(delayMs, () -> look(endpoints.best(loop.elapsedNanos()), new HashSet<>()));
     }
 
     /** Goes round the replicas by itself: the failures of this request are not the program's, and do not appear in its log or metrics. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers by name, in order
  * @param body JSON or a file's content; null for none
  * @param timeoutMs how long to wait for the answer until the attempt fails
- * @param push null unless the call expects interim replies
+ * @param push null if the caller wants only the answer
  *
  * @hidden
  */

@@ -84,9 +84,14 @@ public final class HttpTransport implements Transport {
 
     private static Future<Response> exchange(HttpClientRequest request, Call call) {
         var answer = call.body() == null ? request.send() : request.send(call.body());
-        Future<Response> whole = answer.recover(cause -> Future.failedFuture(NotSentException.ifRefused(call, cause)))
-                .compose(head -> head.body().map(body -> new Response(head.statusCode(), head.headers(), body)));
         Push push = call.push();
+        Future<Response> whole = answer.recover(cause -> Future.failedFuture(NotSentException.ifRefused(call, cause)))
+                .compose(head -> {
+                    if (push != null) {
+                        head.handler(part -> push.progress().run());
+                    }
+                    return head.body().map(body -> new Response(head.statusCode(), head.headers(), body));
+                });
         if (push != null) {
             push.end().onFailure(unwanted -> {
                 if (!whole.isComplete()) {

@@ -4,11 +4,17 @@ import io.vertx.core.Future;
 import java.util.function.Consumer;
 
 /**
- * Receives the interim replies of a call, which only a channel has.
+ * What passes between a call and its transport before the answer.
  *
- * @param replies gets them in order, before the answer
- * @param end completes when nobody waits for the call any more. The transport then ends it at the replica
+ * @param replies gets the interim replies in order. Only a channel has them
+ * @param end fails when nobody waits for the call any more. The transport then ends it at the replica
+ * @param progress runs on any thread when a part of the answer has arrived
  *
  * @hidden
  */
-public record Push(Consumer<Response> replies, Future<?> end) {}
+public record Push(Consumer<Response> replies, Future<?> end, Runnable progress) {
+    /** For a caller that does not follow the progress. */
+    public Push(Consumer<Response> replies, Future<?> end) {
+        this(replies, end, () -> {});
+    }
+}

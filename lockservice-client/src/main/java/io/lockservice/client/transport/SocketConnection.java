@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,10 +141,24 @@ final class SocketConnection {
             throw new ConnectException(failure.getMessage() + ": " + remote);
         }
         Socket ready = address.tls() ? tls.handshake(socket, address.host()) : socket;
-        InputStream in = new BufferedInputStream(ready.getInputStream());
+        InputStream in = new BufferedInputStream(new FilterInputStream(ready.getInputStream()) {
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                int count = super.read(bytes, offset, length);
+                tellProgress();
+                return count;
+            }
+        });
         OutputStream stream = ready.getOutputStream();
         daemon(() -> read(in)).start();
         return stream;
+    }
+
+    private synchronized void tellProgress() {
+        Push push = current == null ? null : current.call.push();
+        if (push != null) {
+            push.progress().run();
+        }
     }
 
     private void read(InputStream in) {

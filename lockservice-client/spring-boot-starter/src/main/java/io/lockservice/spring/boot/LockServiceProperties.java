@@ -70,7 +70,7 @@ record LockServiceProperties(
      * How the client calls the cell.
      *
      * @param operationTimeout the deadline of a call over all attempts. Time to wait for a lock is added to it
-     * @param attemptTimeout how long one replica has to answer before another is tried
+     * @param attemptTimeout how long one replica has at most before another is asked as well
      * @param maxBackoff the longest pause between two attempts
      * @param connectTimeout how long opening a connection may take
      * @param maxConnections maximum number of HTTP connections to one replica, without a channel

@@ -111,7 +111,7 @@ final class Hold implements AutoCloseable {
     void giveBack() {
         stopProgram();
         program = null;
-        Await.quietly("closing the session", client.loop().call(this::drop), Shell.GOODBYE_MS);
+        Await.quietly("closing the session", client.loop().call(this::drop), shell.goodbyeMs());
     }
 
     private Future<Void> drop() {
@@ -235,7 +235,7 @@ final class Hold implements AutoCloseable {
         // A signal ends the process when this returns, also if the main thread is still giving the lock back.
         Future<?> both = client.loop().call(() -> Future.join(givenBack, sessions.close()));
         // If this fails, the cell releases the lock when the lease ends.
-        Await.quietly("closing the session", both, Shell.GOODBYE_MS);
+        Await.quietly("closing the session", both, shell.goodbyeMs());
     }
 
     /** Lets a program run while the lock is held. Nobody else can get the lock before the session's lease ends. */

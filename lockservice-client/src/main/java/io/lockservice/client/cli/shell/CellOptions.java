@@ -16,6 +16,7 @@ import picocli.CommandLine.ScopeType;
 /** The options of every command. Users can write them before or after the command's name. */
 public final class CellOptions {
     static final String VARIABLE = "LOCKSERVICE_CELL";
+    private static final int USUAL_SECONDS = 10;
     private static final String ID_VARIABLE = "LOCKSERVICE_CELL_ID";
 
     private static final double MOST_SECONDS = 3_600;
@@ -46,7 +47,7 @@ public final class CellOptions {
             paramLabel = "SECONDS",
             scope = ScopeType.INHERIT,
             description = "how long to try to reach the cell; default 10")
-    private double timeoutSeconds = 10;
+    private double timeoutSeconds = USUAL_SECONDS;
 
     @Mixin
     private final IdentityOptions identity = new IdentityOptions();
@@ -86,6 +87,11 @@ public final class CellOptions {
     /** Returns how long to try an operation, in milliseconds. */
     public long timeoutMs() {
         return Durations.ms("--timeout", timeoutSeconds, 0.1, MOST_SECONDS);
+    }
+
+    /** Whether the user allows more time than usual. */
+    boolean isPatient() {
+        return timeoutSeconds > USUAL_SECONDS;
     }
 
     /** Returns {@code --cell} and {@code --cell-id} as far as they were given, each after a space, for a command that the user may run next. */

@@ -37,14 +37,19 @@ import java.util.function.Supplier;
 public record Shell(Console console, CellOptions options, CompletableFuture<Void> broken) {
     private static final long ATTEMPT_MS = 3_000;
 
-    /** How long a command that ends waits to give back what it holds: one attempt at a replica that hangs, and one at another. */
-    public static final long GOODBYE_MS = ATTEMPT_MS + 2_000;
+    /** The least of {@link #goodbyeMs}. */
+    public static final long GOODBYE_MS = 5_000;
 
     private static final int MOST_CONNECTIONS = 256;
 
     /** Creates the environment for one command. */
     public Shell(Console console, CellOptions options) {
         this(console, options, new CompletableFuture<>());
+    }
+
+    /** How long a command that ends waits to give back what it holds. After that, the lease runs out. */
+    public long goodbyeMs() {
+        return Math.max(GOODBYE_MS, options.timeoutMs() / 2);
     }
 
     /** Creates a client for a few calls at a time to the cell in the options. Sends nothing yet. */
@@ -54,7 +59,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** The same, but the client uses no other replicas than those at these addresses, and only if they are of the command's cell. */
     public LockServiceClient connect(List<Address> addresses) {
-        return forFewCalls(at(addresses).followLeader(false).cellId(options.cellIdInUse(console)));
+        return forFewCalls(onlyAt(addresses).cellId(options.cellIdInUse(console)));
     }
 
     /** Creates the client that programs have, with or without channels. It takes longer to start. */
@@ -71,6 +76,12 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
                 .followLeader(!options.stale().isGiven())
                 .cellId(options.cellId(console))
                 .cellChangesTo(console::note);
+    }
+
+    /** A command that asks each replica once reports a silent one soon, unless the user has allowed more time. */
+    private ClientOptions onlyAt(List<Address> addresses) {
+        ClientOptions chosen = at(addresses).followLeader(false);
+        return addresses.size() == 1 && options.isPatient() ? chosen.attemptTimeoutMs(options.timeoutMs()) : chosen;
     }
 
     private ClientOptions at(List<Address> addresses) {
@@ -118,7 +129,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     public Future<String> cellIdAt(Address replica) {
         // This route needs no credentials, which another cell may refuse.
         ApiCall<Raw<CellApi.Liveness>> call = CellApi.isLive().raw();
-        return callOnce(forFewCalls(at(List.of(replica)).followLeader(false)), call)
+        return callOnce(forFewCalls(onlyAt(List.of(replica))), call)
                 .map(reply -> reply.response().cellId())
                 .otherwise("");
     }

@@ -98,6 +98,9 @@ final class ChannelCall {
             push.replies().accept(new Response(INTERIM, headers(chunk), chunk.body(), true));
             return null;
         }
+        if (push != null && chunk.more()) {
+            push.progress().run();
+        }
         Incoming.Reply head = first == null ? chunk : first;
         first = head;
         if (chunk.body() != null) {

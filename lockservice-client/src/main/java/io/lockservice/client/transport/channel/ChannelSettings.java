@@ -9,15 +9,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param openTimeoutMs how long a call waits for a connection, and a connection for the replica's hello message
  * @param attemptTimeoutMs how long a replica usually has to answer. After this time without any message, or a twelfth of it if a
- *     call needs no waiting, it gets a ping and has a quarter of this time to react
+ *     call needs no waiting, it gets a ping and has a quarter of this time to react, or twice the time of the opening
  * @param maxWaitingCalls maximum number of calls of {@code Lane.WAIT} in progress at one replica
  * @param token the token of the client. Calls with another one are sent by HTTP
  * @param tls for {@code https} addresses
+ * @param operationTimeoutMs the deadline of a call. The opening of a channel may take at least as long
  */
 public record ChannelSettings(
-        long openTimeoutMs, long attemptTimeoutMs, int maxWaitingCalls, BearerToken token, Tls tls) {
+        long openTimeoutMs,
+        long attemptTimeoutMs,
+        int maxWaitingCalls,
+        BearerToken token,
+        Tls tls,
+        long operationTimeoutMs) {
     /** Enough for an operating system that repeats a lost request for a connection after 1 and 3 seconds. */
     private static final int MAX_OPENINGS = 5;
+
+    /** Creates settings in which only {@code openTimeoutMs} limits an opening. */
+    public ChannelSettings(long openTimeoutMs, long attemptTimeoutMs, int maxWaitingCalls, BearerToken token, Tls tls) {
+        this(openTimeoutMs, attemptTimeoutMs, maxWaitingCalls, token, tls, 0);
+    }
 
     /**
      * Creates settings with Java's default certificate authorities.
@@ -36,6 +47,6 @@ public record ChannelSettings(
 
     /** How long a connection may take to open, although calls do not wait for it that long. */
     long longestOpeningMs() {
-        return MAX_OPENINGS * openTimeoutMs;
+        return Math.min(Integer.MAX_VALUE, Math.max(MAX_OPENINGS * openTimeoutMs, operationTimeoutMs));
     }
 }

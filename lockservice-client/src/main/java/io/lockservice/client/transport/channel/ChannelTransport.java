@@ -17,7 +17,7 @@ import java.util.Map;
  * needed and closed after a minute without calls. Keep-alives are sent before all calls that wait for flow control.
  *
  * <p>A call waits while the channel is being opened, and fails with {@link NotSentException} if that fails. When a channel
- * breaks, all its calls fail at once. A silent replica gets a ping, and its channel is closed if it does not react. If a
+ * breaks, all its calls fail at once. A silent replica gets a ping, and its channel is replaced if it does not react. If a
  * replica does not support channels, and for calls that do not fit into one, HTTP is used.
  *
  * <p>The state is confined to the client's loop, but {@link #send} and {@link #close} are thread-safe. Futures complete on the

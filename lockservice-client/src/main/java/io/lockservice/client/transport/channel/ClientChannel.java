@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A channel and the calls on it. Calls made before the replica's hello message wait for it, but not for long: then they go to
  * another replica, and the opening continues for later calls. When the channel ends, all its calls end at once. If nothing of a
  * call was written, it fails with {@link NotSentException}, or is sent by HTTP if the replica does not support the channel.
- * Confined to the loop.
+ * A channel without a sign of life takes no new calls, and stays open only for those whose replies may be on a slow way. Confined to the
+ * loop.
  */
 final class ClientChannel implements Wire.Listener {
     /** Maximum size of a message in UTF-8. */
@@ -35,6 +36,7 @@ final class ClientChannel implements Wire.Listener {
     private final ChannelSettings settings;
     private final Owner owner;
     private final Map<Long, ChannelCall> exchanges = new LinkedHashMap<>();
+    private final long startNanos;
     private final long openUntilNanos;
     private Runnable forgetOpening;
     private Runnable forgetLook = () -> {};
@@ -45,14 +47,19 @@ final class ClientChannel implements Wire.Listener {
     private long lastNumber;
     private long heardNanos;
     private long usedNanos;
+    private long openingMs;
     private int creditAtBytes;
     private int owedBytes;
+    private boolean isRetired;
     private boolean over;
 
     /** The object that opened the channel. */
     interface Owner {
         /** A channel has ended. If {@code atFault} is set, do not open another one to this replica for a while. */
         void over(ClientChannel ended, boolean atFault, String why);
+
+        /** A channel seems dead, so further calls need another. */
+        void retired(ClientChannel silent);
 
         /** Sends a call in another way. Nothing of it was sent on the channel. */
         void otherwise(Call call, Promise<Response> promise);
@@ -64,6 +71,7 @@ final class ClientChannel implements Wire.Listener {
         this.settings = settings;
         this.owner = owner;
         this.heardNanos = loop.nanoTime();
+        this.startNanos = heardNanos;
         this.usedNanos = heardNanos;
         this.openUntilNanos = heardNanos + TimeUnit.MILLISECONDS.toNanos(settings.longestOpeningMs());
         this.forgetOpening = loop.later(settings.openTimeoutMs(), this::openingTakesLong);
@@ -108,6 +116,7 @@ final class ClientChannel implements Wire.Listener {
             opened.close(Wire.NORMAL, "");
         } else {
             wire = opened;
+            openingMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);
             forgetOpening.run();
             // If there is a connection but no hello message, a proxy may hold back the messages.
             String late = "sent no hello within " + settings.openTimeoutMs() + " ms";
@@ -273,6 +282,9 @@ final class ClientChannel implements Wire.Listener {
         if (outbox != null) {
             outbox.finished(id, exchange);
         }
+        if (isRetired && exchanges.isEmpty()) {
+            end("was replaced", false);
+        }
     }
 
     /** Checks regularly whether the channel is still in use, and whether the replica still answers. */
@@ -315,14 +327,31 @@ final class ClientChannel implements Wire.Listener {
         }
     }
 
-    /** The replica has been silent for too long: sends a ping, and ends the channel if nothing comes back. */
+    /**
+     * The replica has been silent for too long: sends a ping, and retires the channel if nothing comes back. The opening has shown how
+     * slow the line is.
+     */
     private void doubt() {
-        if (wire != null && forgetLifeSign == null) {
+        if (wire != null && forgetLifeSign == null && !isRetired && !over) {
             wire.ping();
-            long withinMs = Math.max(1, settings.attemptTimeoutMs() / LIFE_SIGN_SHARE);
-            String silent = "gave no sign of life within " + withinMs + " ms";
-            forgetLifeSign = loop.later(withinMs, () -> end(silent, false));
+            long withinMs = Math.max(Math.max(1, settings.attemptTimeoutMs() / LIFE_SIGN_SHARE), 2 * openingMs);
+            forgetLifeSign = loop.later(withinMs, () -> retire("gave no sign of life within " + withinMs + " ms"));
         }
+    }
+
+    /** Keeps only the prompt calls that are under way. On a thin line, the ping may wait behind their bodies. */
+    private void retire(String why) {
+        Map<Long, ChannelCall> others = new LinkedHashMap<>(exchanges);
+        others.values().removeIf(each -> each.isPrompt() && each.messages().isBegun());
+        if (others.size() == exchanges.size()) {
+            end(why, false);
+            return;
+        }
+        isRetired = true;
+        owner.retired(this);
+        others.forEach(this::cancel);
+        ChannelBrokenException broken = new ChannelBrokenException(address + " " + why);
+        others.values().forEach(each -> failOver(each, false, broken));
     }
 
     private void end(String why, boolean atFault) {

@@ -101,6 +101,11 @@ final class ReplicaConnection implements ClientChannel.Owner {
     }
 
     @Override
+    public void retired(ClientChannel silent) {
+        channel = channel == silent ? null : channel;
+    }
+
+    @Override
     public void otherwise(Call call, Promise<Response> promise) {
         http.send(call).onComplete(promise);
     }

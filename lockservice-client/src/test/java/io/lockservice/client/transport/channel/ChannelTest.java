@@ -238,7 +238,7 @@ class ChannelTest {
     }
 
     @Test
-    void aSilentReplicaIsAskedAndClosedAndEverythingGoesElsewhereAtOnce() {
+    void aSilentChannelIsAskedAndReplacedAndItsWaitsGoElsewhereAtOnce() {
         Future<Response> wait = await("/v1/locks/ls/local/x");
         replica.hello(256, 1_024);
         time.advanceMs(1_000);
@@ -249,14 +249,34 @@ class ChannelTest {
         time.advanceMs(1);
         assertEquals(1, replica.pings);
         time.advanceMs(749);
-        assertFalse(call.isComplete());
+        assertFalse(wait.isComplete());
         time.advanceMs(1);
-        assertTrue(call.failed());
         assertTrue(wait.failed());
         assertFalse(wait.cause() instanceof NotSentException);
-        assertEquals(Wire.NORMAL, replica.closedWith);
+        assertFalse(call.isComplete(), "its reply may be on a slow way");
         get("/v1/cell");
         assertEquals(2, replica.dialled.size());
+    }
+
+    @Test
+    void aReplacedChannelDeliversItsLastReplyAndCloses() {
+        Future<Response> call = get("/v1/cell");
+        replica.hello(256, 1_024);
+        time.advanceMs(2_000);
+        answer(replica.requests().get(0));
+        assertTrue(call.succeeded());
+        assertEquals(Wire.NORMAL, replica.closedWith);
+    }
+
+    @Test
+    void aChannelThatOpenedSlowlyHasLongerToShowThatItLives() {
+        get("/v1/cell");
+        time.advanceMs(3_500);
+        replica.hello(256, 1_024);
+        Future<Response> wait = await("/v1/locks/ls/local/x");
+        get("/v1/cell");
+        time.advanceMs(4_000);
+        assertFalse(wait.isComplete());
     }
 
     @Test

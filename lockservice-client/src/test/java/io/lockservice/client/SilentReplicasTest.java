@@ -1,0 +1,235 @@
+package io.lockservice.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.cli.program.Margins;
+import io.lockservice.client.lock.DistributedLock;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Lane;
+import io.lockservice.client.transport.Response;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A cell of five replicas, with silent ones or on a slow line. */
+final class SilentReplicasTest {
+    private static final List<String> ALL =
+            List.of("http://a:1", "http://b:2", "http://c:3", "http://d:4", "http://e:5");
+    private static final String LOCK = "/ls/local/lock";
+    private static final Operation WRITE = Operation.put("/v1/files/ls/local/x");
+    private static final Operation READ = Operation.get("/v1/nodes/ls/local");
+    private static final long TERM_MS = Margins.of(12_000).termMs();
+
+    private final ClientFixture fixture = new ClientFixture();
+    private final ClientOptions options =
+            ClientOptions.of(ALL.toArray(String[]::new)).followLeader(false);
+
+    private LockServiceClient client() {
+        return fixture.client(fixture.time.machine(), options);
+    }
+
+    private void silence(int... replicas) {
+        fixture.network.all(ReplicaMode.UP);
+        for (int each : replicas) {
+            fixture.network.replica(ALL.get(each), ReplicaMode.SILENT);
+        }
+    }
+
+    private List<String> asked() {
+        return fixture.network.calls().stream()
+                .map(call -> call.address().toString())
+                .toList();
+    }
+
+    private void assertNoCommandIsStopped(Session session, long forMs) {
+        for (long ms = 0; ms < forMs; ms += 50) {
+            fixture.time.advanceMs(50);
+            assertTrue(session.remainingMs() > TERM_MS, session.remainingMs() + " ms are left after " + ms + " ms");
+        }
+    }
+
+    @Test
+    void twoSilentAddressesCostLessThanASecondAndOnlyOnce() {
+        silence(0, 1);
+        LockServiceClient client = client();
+        Future<Response> write = client.execute(WRITE);
+        fixture.time.advanceMs(700);
+        assertTrue(write.succeeded());
+        fixture.now(client.execute(WRITE));
+        assertEquals(List.of(ALL.get(0), ALL.get(1), ALL.get(2), ALL.get(2)), asked());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SILENT", "LEADERLESS", "REFUSING"})
+    void asksEveryReplicaBeforeItAsksOneTwice(ReplicaMode trouble) {
+        fixture.network.all(trouble);
+        fixture.network.replica(ALL.get(0), ReplicaMode.REFUSING);
+        client().execute(READ);
+        fixture.time.advanceMs(10_000);
+        assertEquals(ALL, asked().subList(0, ALL.size()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHolderOutlivesTheLossOfAnyTwoReplicasAgainAndAgain(boolean followsLeader) {
+        options.followLeader(followsLeader);
+        fixture.network.leader(ALL.get(0));
+        Session session = fixture.session(client());
+        for (int first = 0; first < ALL.size(); first++) {
+            for (int second = first + 1; second < ALL.size(); second++) {
+                silence(first, second);
+                // The others elect a leader meanwhile.
+                fixture.network.latencyMs(1_300);
+                assertNoCommandIsStopped(session, 1_500);
+                fixture.network.latencyMs(1);
+                assertNoCommandIsStopped(session, 9_000 + 350L * second);
+            }
+        }
+    }
+
+    @Test
+    void aLateKeepAliveGoesToAMajorityAtOnce() {
+        fixture.session(client());
+        fixture.time.advanceMs(2_000);
+        fixture.network.all(ReplicaMode.SILENT);
+        fixture.network.calls().clear();
+        while (asked().isEmpty()) {
+            fixture.time.advanceMs(1);
+        }
+        assertEquals(ALL.subList(1, 4), asked());
+    }
+
+    @Test
+    void aWaiterLeavesTheReplicaThatItsKeepAlivesFoundSilent() {
+        DistributedLock others = DistributedLock.of(fixture.session(client()));
+        HeldLock theirs = fixture.now(others.acquireAsync(LOCK, LockOptions.exclusive()));
+        Future<HeldLock> waiting =
+                DistributedLock.of(fixture.session(client())).acquireAsync(LOCK, LockOptions.exclusive());
+        fixture.time.advanceMs(100);
+        silence(0, 1);
+        theirs.release();
+        fixture.time.advanceMs(5_000);
+        assertTrue(waiting.succeeded());
+    }
+
+    @Test
+    void aHolderKeepsItsLockOnASlowLine() {
+        LockServiceClient client = fixture.client(fixture.time.machine(), ClientOptions.of(ALL.get(0)));
+        fixture.network.latencyMs(3_500);
+        Future<Session> session = client.openSession(SessionOptions.named("far"));
+        fixture.time.advanceMs(7_100);
+        assertNoCommandIsStopped(ClientFixture.result(session), 60_000);
+    }
+
+    @Test
+    void aSlowCellIsAskedOnceWhenTheClientKnowsItsPace() {
+        fixture.network.latencyMs(1_000);
+        LockServiceClient client = client();
+        client.execute(READ);
+        fixture.time.advanceMs(5_000);
+        fixture.network.calls().clear();
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(1_100);
+        assertTrue(read.succeeded());
+        assertEquals(1, asked().size());
+    }
+
+    @Test
+    void aCellThatStallsGetsFewMoreCalls() {
+        fixture.network.latencyMs(2_000);
+        LockServiceClient client = client();
+        List<Future<Response>> reads =
+                Stream.generate(() -> client.execute(READ)).limit(1_000).toList();
+        fixture.time.advanceMs(2_100);
+        assertTrue(reads.stream().allMatch(Future::succeeded));
+        assertTrue(asked().size() < 1_200, asked().size() + " calls");
+    }
+
+    @Test
+    void manyCallsLeaveASilentReplicaAsSoonAsOneHasFoundAnother() {
+        silence(0, 1);
+        LockServiceClient client = client();
+        List<Future<Response>> reads =
+                Stream.generate(() -> client.execute(READ)).limit(1_000).toList();
+        fixture.time.advanceMs(700);
+        assertTrue(reads.stream().allMatch(Future::succeeded));
+    }
+
+    @Test
+    void aLargeBodyGetsTimeToTravel() {
+        fixture.network.latencyMs(3_000);
+        Future<Response> write = client().execute(WRITE.withBody(Buffer.buffer(new byte[200_000])));
+        fixture.time.advanceMs(3_100);
+        assertTrue(write.succeeded());
+        assertEquals(1, asked().size());
+    }
+
+    @Test
+    void aReplyThatKeepsArrivingIsNotLate() {
+        fixture.network.latencyMs(8_000);
+        Future<Response> read = client().execute(READ);
+        for (int i = 0; i < 41; i++) {
+            fixture.time.advanceMs(200);
+            Objects.requireNonNull(fixture.network.calls().get(0).push())
+                    .progress()
+                    .run();
+        }
+        assertTrue(read.succeeded());
+        assertEquals(1, asked().size());
+    }
+
+    @Test
+    void aRefusalWaitsForTheAttemptThatIsStillOpen() {
+        fixture.network.latencyMs(1_000);
+        Future<Response> write = client().execute(WRITE);
+        fixture.time.advanceMs(100);
+        fixture.network.latencyMs(1);
+        fixture.network.all(ReplicaMode.FULL);
+        fixture.time.advanceMs(800);
+        assertFalse(write.isComplete());
+        fixture.time.advanceMs(200);
+        assertTrue(write.succeeded());
+    }
+
+    @Test
+    void aWriteThatAllAttemptsRefuseHasAKnownOutcome() {
+        fixture.network.latencyMs(1_000);
+        fixture.network.proxy(call -> ScriptedNetwork.refusal(507, "storage-full"));
+        Future<Response> write = client().execute(WRITE);
+        fixture.time.advanceMs(2_000);
+        assertFalse(ClientFixture.failure(LockServiceException.class, write).outcomeUnknown());
+    }
+
+    @Test
+    void aLongOutageLeavesAtMostTwoAttemptsOpenAtAReplica() {
+        fixture.network.all(ReplicaMode.SILENT);
+        client().execute(READ.withinMs(120_000));
+        fixture.time.advanceMs(100_000);
+        long open = fixture.network.calls().stream()
+                .filter(call -> !Objects.requireNonNull(call.push()).end().isComplete())
+                .count();
+        assertEquals(2 * ALL.size(), open);
+    }
+
+    @Test
+    void theCellGetsMoreTimeInEachRound() {
+        fixture.network.lane(Lane.CALL, ReplicaMode.LEADERLESS);
+        client().execute(READ.withinMs(60_000));
+        fixture.time.advanceMs(5_000);
+        List<Call> calls = fixture.network.calls(HttpMethod.GET, READ.path());
+        assertEquals("2250", calls.get(ALL.size() - 1).headers().get("Lockservice-Timeout-Ms"));
+        assertEquals("4500", calls.get(ALL.size()).headers().get("Lockservice-Timeout-Ms"));
+    }
+}
