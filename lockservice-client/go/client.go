@@ -3,10 +3,9 @@
 //	client, err := lockservice.New(lockservice.Options{})
 //	...
 //	defer client.Close()
-//	lock, err := client.Lock(ctx, "/ls/local/app/nightly")
-//	...
-//	defer lock.Release(ctx)
-//	work(lock.Context(), lock.Token)
+//	err = client.WithLock(ctx, "/ls/local/app/nightly", func(ctx context.Context, lock *lockservice.Lock) error {
+//		return work(ctx, lock.Token)
+//	})
 package lockservice
 
 import (
@@ -15,6 +14,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // A Client is the way to a cell, for any number of goroutines.
@@ -24,6 +24,8 @@ type Client struct {
 	stop context.CancelFunc
 	// sessions has each *Session that the cell may still have.
 	sessions sync.Map
+	// waiting counts the keep-alives that wait at the cell.
+	waiting atomic.Int32
 }
 
 // New checks the options. The client connects at its first call.
@@ -48,19 +50,20 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 	return response, nil
 }
 
-// Close ends all locks, candidacies, registrations and watches, and waits for the cell up to the timeout. Stop the work
-// under your locks first. Close also waits for a leader's function, so that function must not call it.
+// Close ends all locks, candidacies, registrations and watches, and waits for that up to the timeout.
+//
+// The work of WithLock or Elect is told as at a loss, and keeps its lock until it returns. So it must not wait for
+// Close. A lock from Lock or TryLock is released at once, so stop its work first.
 func (c *Client) Close() error {
 	c.stop()
-	defer c.cell.transport.CloseIdleConnections()
+	defer c.cell.closeIdle()
 	var open []*Session
 	c.sessions.Range(func(each, _ any) bool {
 		s := each.(*Session)
 		open = append(open, s)
 		s.mutex.Lock()
 		defer s.mutex.Unlock()
-		// An election closes its session when the leader's work has stopped.
-		if !s.isOfLeader {
+		if !s.hasWork {
 			s.abandon()
 		}
 		return true
@@ -71,6 +74,10 @@ func (c *Client) Close() error {
 		select {
 		case <-s.deleted:
 		case <-ctx.Done():
+			// If the work does not stop, the lease runs out.
+			for _, each := range open {
+				each.loseNow("its work has not stopped")
+			}
 			return ErrOutcomeUnknown.because(fmt.Errorf("session %s is not closed yet", s.ID))
 		}
 	}

@@ -22,6 +22,10 @@ func shorter(a, b time.Duration) time.Duration {
 	return b
 }
 
+func longer(a, b time.Duration) time.Duration {
+	return -shorter(-a, -b)
+}
+
 // backoff is the pause after so many failures in a row. It varies, so that clients do not return all at once.
 func backoff(failures int) time.Duration {
 	longest := 2 * time.Second

@@ -25,6 +25,8 @@ var (
 	ErrOutcomeUnknown = &Error{Code: "outcome-unknown", Detail: "the write may have been executed"}
 	// ErrLockHeld says that somebody else holds the lock, or that its lock-delay still runs.
 	ErrLockHeld = &Error{Code: "lock-held", Detail: "others hold the lock"}
+	// ErrLockLost says that a lock was lost during the work of [Client.WithLock]. Others may have held it meanwhile.
+	ErrLockLost = &Error{Code: "lock-lost", Detail: "the lock was lost during the work"}
 	// ErrNotFound says that no file or directory has this name.
 	ErrNotFound = &Error{Code: "no-such-node", Detail: "no node has this name"}
 	// ErrVersionMismatch says that a file is not in the version that a write asked for.
@@ -52,8 +54,9 @@ func (e *Error) Is(target error) bool {
 }
 
 // Unwrap returns why the last attempt has failed, unless the cell has refused it. Such a refusal must not look final.
+// For [ErrLockLost] it returns the error of the work.
 func (e *Error) Unwrap() error {
-	if _, isRefusal := e.cause.(*Error); isRefusal {
+	if _, isRefusal := e.cause.(*Error); isRefusal && !e.Is(ErrLockLost) {
 		return nil
 	}
 	return e.cause

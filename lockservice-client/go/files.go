@@ -3,15 +3,9 @@ package lockservice
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
-	"reflect"
 	"strings"
-	"time"
 )
-
-// A watch notices a replica that hangs after this time and one attempt.
-const poll = 5 * time.Second
 
 // A File is the content of a file. Pass its Version to [IfVersion] to compare and swap.
 type File struct {
@@ -61,15 +55,62 @@ func (c *Client) Write(ctx context.Context, name string, content []byte, options
 	if err != nil {
 		return "", err
 	}
-	header := http.Header{}
-	for _, option := range options {
-		option(header)
-	}
-	response, err := c.Do(ctx, Request{Method: "PUT", Path: path + "?parents=true", Body: content, Header: header})
+	put := Request{Method: "PUT", Path: path + "?parents=true", Body: content, Header: conditions(options)}
+	response, err := c.Do(ctx, put)
 	if err != nil {
 		return "", err
 	}
 	return versionIn(response), nil
+}
+
+// Delete deletes a file or an empty directory, and says whether there was one. It takes no [IfMissing].
+func (c *Client) Delete(ctx context.Context, name string, options ...WriteOption) (bool, error) {
+	path, err := pathOf("nodes", name)
+	if err != nil {
+		return false, err
+	}
+	header := conditions(options)
+	if header.Get("If-None-Match") != "" {
+		return false, errors.New("lockservice: a deletion cannot have the option IfMissing")
+	}
+	if _, err = c.Do(ctx, Request{Method: "DELETE", Path: path, Header: header}); errors.Is(err, ErrNotFound) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// List returns the names in a directory, without its own name before them. A missing directory has none.
+func (c *Client) List(ctx context.Context, directory string) ([]string, error) {
+	path, err := pathOf("nodes", directory)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for after := ""; ; {
+		page, err := decode[struct {
+			Children []struct{ Name string }
+			Next     string
+		}](c.Do(ctx, Request{Method: "GET", Path: path + "?children=true" + after}))
+		if errors.Is(err, ErrNotFound) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		for _, each := range page.Children {
+			names = append(names, each.Name[strings.LastIndex(each.Name, "/")+1:])
+		}
+		if after = "&after=" + escape(page.Next); page.Next == "" {
+			return names, nil
+		}
+	}
+}
+
+func conditions(options []WriteOption) http.Header {
+	header := http.Header{}
+	for _, option := range options {
+		option(header)
+	}
+	return header
 }
 
 // versionIn ignores the mark of a weak tag, which a proxy that may compress adds.
@@ -83,73 +124,12 @@ func (c *Client) Watch(ctx context.Context, name string, changed func(*File) err
 	if _, err := pathOf("files", name); err != nil {
 		return err
 	}
-	polling, cancel := either(ctx, c.ctx)
-	defer cancel()
-	w := watch{client: c, name: name}
-	for failures, hasBegun := 0, false; ; {
-		wasPolling, before := w.query != "", w.file
-		err := w.next(polling)
-		if err == nil && wasPolling {
-			failures = 0
+	read := func(ctx context.Context, _ *Response) (*File, error) {
+		file, err := c.Read(ctx, name)
+		if errors.Is(err, ErrNotFound) {
+			return nil, nil
 		}
-		switch {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case c.ctx.Err() != nil:
-			return ErrClosed
-		case err == nil && (!hasBegun || !reflect.DeepEqual(before, w.file)):
-			hasBegun = true
-			if err := changed(w.file); err != nil {
-				return err
-			}
-		case err != nil && !wasPolling && !(hasBegun && c.cell.isTemporary(err)):
-			return err
-		case err != nil:
-			c.cell.options.Logf("lockservice: the watch of %s begins again: %v", name, err)
-			w.query = ""
-			failures++
-			sleep(polling, backoff(failures))
-		}
+		return file, err
 	}
-}
-
-type watch struct {
-	client *Client
-	name   string
-	// query continues after the last poll. It is empty if the watch has to begin again.
-	query string
-	data  string
-	file  *File
-}
-
-// next polls once, and reads the file if it may have changed.
-func (w *watch) next(ctx context.Context) error {
-	r := Request{Method: "GET", Path: "/v1/events?name=" + escape(w.name) + w.query}
-	r.Header = http.Header{"Accept": {"application/json"}}
-	if w.query != "" {
-		r.Wait = poll
-	}
-	response, err := w.client.Do(ctx, r)
-	page, err := decode[struct {
-		Events   []struct{}
-		Revision int64
-	}](response, err)
-	if err != nil {
-		return err
-	}
-	data := response.Header.Get("Lockservice-Data")
-	if w.query != "" && data != w.data {
-		// The cell may have been created again, with new revisions.
-		w.query = ""
-		return nil
-	}
-	if w.query == "" || len(page.Events) > 0 {
-		file, err := w.client.Read(ctx, w.name)
-		if err != nil && !errors.Is(err, ErrNotFound) {
-			return err
-		}
-		w.file = file
-	}
-	w.query, w.data = fmt.Sprintf("&since=%d&waitMs=%d", page.Revision, poll.Milliseconds()), data
-	return nil
+	return (&watch[*File]{client: c, path: "/v1/events?name=" + escape(name), read: read}).run(ctx, name, changed)
 }

@@ -42,6 +42,8 @@ type patience int
 const (
 	tries patience = iota
 	waits
+	// From here on, the client knows when the work under the lock ends.
+	works
 	// A candidate also waits for a cell that it has never reached.
 	campaigns
 )
@@ -55,6 +57,27 @@ func (c *Client) Lock(ctx context.Context, name string, options ...LockOption) (
 // TryLock returns [ErrLockHeld] if the lock is not free.
 func (c *Client) TryLock(ctx context.Context, name string, options ...LockOption) (*Lock, error) {
 	return c.acquire(ctx, name, options, tries)
+}
+
+// WithLock waits for a lock like [Client.Lock], and holds it while work runs. The context of work ends with ctx, with
+// [Client.Close], and when the lock may be lost.
+//
+// After a loss WithLock returns [ErrLockLost], which wraps the error of work if there is one.
+func (c *Client) WithLock(
+	ctx context.Context, name string, work func(context.Context, *Lock) error, options ...LockOption,
+) error {
+	lock, err := c.acquire(ctx, name, options, works)
+	if err != nil {
+		return err
+	}
+	_, err = lock.run(ctx, work)
+	lock.session.mutex.Lock()
+	defer lock.session.mutex.Unlock()
+	if loss := lock.session.loss; loss != "" {
+		detail := name + " was lost during the work, because " + loss
+		return &Error{Code: ErrLockLost.Code, Detail: detail, cause: err}
+	}
+	return err
 }
 
 func (c *Client) acquire(ctx context.Context, name string, options []LockOption, how patience) (*Lock, error) {
@@ -103,13 +126,14 @@ func (s *Session) await(ctx context.Context, put Request, how patience) (*Lock, 
 		if err != nil {
 			return nil, err
 		}
-		if response.Status != http.StatusAccepted {
+		if s.isQueued.Store(response.Status == http.StatusAccepted); !s.isQueued.Load() {
 			lock := &Lock{session: s}
 			if err := response.JSON(lock); err != nil {
 				return nil, err
 			}
-			return lock, s.rely(ctx, how == campaigns)
+			return lock, s.rely(ctx, how >= works)
 		}
+		notify(s.queued)
 		select {
 		case <-s.granted:
 		case <-s.ctx.Done():
@@ -160,12 +184,12 @@ func (c *Client) Elect(
 	}
 }
 
-func (l *Lock) run(ctx context.Context, lead func(context.Context, *Lock) error) (wasHeld bool, err error) {
-	// The caller's context may have ended, and the next leader should not have to wait for the lease.
+func (l *Lock) run(ctx context.Context, work func(context.Context, *Lock) error) (wasHeld bool, err error) {
+	// The caller's context may have ended, and the next holder should not have to wait for the lease.
 	defer l.Release(context.Background())
-	leading, cancel := either(ctx, l.Context())
+	working, cancel := either(ctx, l.Context())
 	defer cancel()
-	err = lead(leading, l)
+	err = work(working, l)
 	return l.Held(), err
 }
 

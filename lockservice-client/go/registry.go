@@ -87,7 +87,21 @@ func (r *Registration) Close(ctx context.Context) error {
 
 // Resolve returns the instances that are up and have all these tags.
 func (c *Client) Resolve(ctx context.Context, service string, tags ...string) ([]Instance, error) {
-	path := "/v1/services/" + escape(service) + "?" + strings.ReplaceAll(url.Values{"tag": tags}.Encode(), "+", "%20")
-	found, err := decode[struct{ Instances []Instance }](c.Do(ctx, Request{Method: "GET", Path: path}))
+	return instancesIn(c.Do(ctx, Request{Method: "GET", Path: servicePath(service, tags)}))
+}
+
+// Follow calls changed with what Resolve returns, now and after each change. It may skip changes, and ends like
+// [Client.Watch].
+func (c *Client) Follow(ctx context.Context, service string, changed func([]Instance) error, tags ...string) error {
+	read := func(_ context.Context, page *Response) ([]Instance, error) { return instancesIn(page, nil) }
+	return (&watch[[]Instance]{client: c, path: servicePath(service, tags), read: read}).run(ctx, service, changed)
+}
+
+func servicePath(service string, tags []string) string {
+	return "/v1/services/" + escape(service) + "?" + strings.ReplaceAll(url.Values{"tag": tags}.Encode(), "+", "%20")
+}
+
+func instancesIn(response *Response, err error) ([]Instance, error) {
+	found, err := decode[struct{ Instances []Instance }](response, err)
 	return found.Instances, err
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -14,6 +15,8 @@ const (
 	drift = 0.16
 	// Shorter than the timeouts of common proxies.
 	longestWait = 20 * time.Second
+	// Each keep-alive that waits at the cell takes a connection. Further sessions wait here, unless they are in a queue.
+	mostWaiting = 64
 	// A timer does not count the time of a suspension, so a session looks at the clocks this often.
 	lookEvery = 250 * time.Millisecond
 	// A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
@@ -25,20 +28,26 @@ type Session struct {
 	// ID is the id that the cell has given it.
 	ID string
 
-	client  *Client
-	ctx     context.Context
-	end     context.CancelFunc
-	renewed chan struct{}
-	granted chan struct{}
-	closing sync.Once
-	deleted chan struct{}
+	client *Client
+	// kept ends with the keep-alives. ctx also ends with the client, which tells the work to stop.
+	kept, ctx context.Context
+	end       context.CancelFunc
+	isQueued  atomic.Bool
+	queued    chan struct{}
+	renewed   chan struct{}
+	granted   chan struct{}
+	closing   sync.Once
+	deleted   chan struct{}
 
 	mutex   sync.Mutex
 	sent    time.Time
 	trusted time.Duration
 	// Until a program relies on the lease, the session outlasts any outage that the cell forgives.
 	isReliedOn bool
-	isOfLeader bool
+	// hasWork says that work runs under its lock, and closes it when it has stopped.
+	hasWork bool
+	// loss is why it has ended, unless the program has closed it.
+	loss string
 }
 
 type keptAlive struct {
@@ -102,8 +111,10 @@ func (c *Client) openInCell(name string) (*Session, error) {
 		return nil, withoutEffect(err)
 	}
 	s := &Session{ID: opened.Session, client: c, deleted: make(chan struct{})}
-	s.renewed, s.granted = make(chan struct{}, 1), make(chan struct{}, 1)
-	s.ctx, s.end = context.WithCancel(c.ctx)
+	s.renewed, s.granted, s.queued = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
+	kept, stopKeeping := context.WithCancel(context.Background())
+	told, tell := context.WithCancel(c.ctx)
+	s.kept, s.ctx, s.end = kept, told, func() { stopKeeping(); tell() }
 	s.trust(sent, lease.Milliseconds())
 	c.sessions.Store(s, nil)
 	if c.ctx.Err() != nil {
@@ -136,17 +147,22 @@ func (s *Session) left() time.Duration {
 	if left <= 0 && s.isReliedOn {
 		s.lose("its lease may have run out")
 	}
-	if left <= 0 || s.ctx.Err() != nil {
-		return 0
-	}
-	return left
+	return longer(0, left)
+}
+
+// lease is what remains also for work that was told to stop.
+func (s *Session) lease() time.Duration {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.left()
 }
 
 // Remaining says for how long the session certainly lives without another reply of the cell. It is 0 once it is lost.
 func (s *Session) Remaining() time.Duration {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	return s.left()
+	if left := s.lease(); s.ctx.Err() == nil {
+		return left
+	}
+	return 0
 }
 
 // Context is cancelled when the session may be lost, or is closed.
@@ -155,7 +171,7 @@ func (s *Session) Context() context.Context {
 }
 
 // rely waits until the lease is certain. It may have run out while a reply was on its way.
-func (s *Session) rely(ctx context.Context, isOfLeader bool) error {
+func (s *Session) rely(ctx context.Context, hasWork bool) error {
 	timer := time.NewTimer(s.client.cell.options.Timeout)
 	defer timer.Stop()
 	for s.Remaining() == 0 {
@@ -170,8 +186,12 @@ func (s *Session) rely(ctx context.Context, isOfLeader bool) error {
 		}
 	}
 	s.mutex.Lock()
-	s.isReliedOn, s.isOfLeader = true, isOfLeader
+	s.isReliedOn, s.hasWork = true, hasWork
 	s.mutex.Unlock()
+	if hasWork && s.client.ctx.Err() != nil {
+		// Close may have released the lock.
+		return ErrClosed
+	}
 	go func() {
 		for sleep(s.ctx, shorter(s.Remaining(), lookEvery)) {
 			// Remaining cancels the context when the lease has run out.
@@ -196,27 +216,34 @@ func (s *Session) Do(ctx context.Context, r Request) (*Response, error) {
 func (s *Session) keepAlive() {
 	options := s.client.cell.options
 	var ack int64
-	for hasFailed := false; s.ctx.Err() == nil; {
-		r := Request{Method: "POST", Path: "/v1/sessions/" + s.ID + "/keepalive", timeout: options.Lease / 6, once: true}
-		if s.Remaining() > options.Lease/2 && !hasFailed {
-			r.Wait = shorter(options.Lease/4, longestWait)
+	for failures := 0; s.kept.Err() == nil; {
+		r := Request{Method: "POST", Path: "/v1/sessions/" + s.ID + "/keepalive", timeout: options.Lease}
+		if r.isKeepAlive, r.isUrgent = true, failures > 0; !r.isUrgent {
+			r.Wait = s.waitOfKeepAlive()
 		}
-		r.Body = map[string]int64{"ack": ack, "waitMs": r.Wait.Milliseconds()}
+		r.isPoll, r.Body = r.Wait > 0, map[string]int64{"ack": ack, "waitMs": r.Wait.Milliseconds()}
 		sent := time.Now()
-		kept, err := decode[keptAlive](s.client.cell.do(s.ctx, r))
-		if errors.Is(err, ErrSessionExpired) {
-			s.lose("the cell has ended it")
-		} else if err != nil && !hasFailed && s.ctx.Err() == nil {
-			options.Logf("lockservice: session %s is not renewed yet: %v", s.ID, err)
+		kept, err := decode[keptAlive](s.client.cell.do(s.kept, r))
+		if r.isPoll {
+			s.client.waiting.Add(-1)
 		}
-		if hasFailed = err != nil; hasFailed {
-			sleep(s.ctx, shorter(backoff(4), options.Lease/24))
+		if errors.Is(err, ErrSessionExpired) {
+			s.loseNow("the cell has ended it")
+		}
+		if err != nil {
+			if failures++; !r.isPoll && s.kept.Err() == nil && failures <= 2 {
+				options.Logf("lockservice: session %s is not renewed yet: %v", s.ID, err)
+			}
+			if !r.isPoll {
+				sleep(s.kept, shorter(backoff(4), options.Lease/24))
+			}
 			continue
 		}
+		failures = 0
 		for _, event := range kept.Events {
 			switch ack = event.Seq; event.Type {
 			case "lock-lost", "events-dropped":
-				s.lose("its lock was taken away")
+				s.loseNow("its lock was taken away")
 			case "lock-acquired":
 				notify(s.granted)
 			}
@@ -225,9 +252,31 @@ func (s *Session) keepAlive() {
 		notify(s.renewed)
 		if len(kept.Events) == 0 {
 			// A cell that does not hold keep-alives back must not get a flood of them.
-			sleep(s.ctx, 50*time.Millisecond)
+			sleep(s.kept, 50*time.Millisecond)
 		}
 	}
+}
+
+// waitOfKeepAlive says how long the next one may wait at the cell, and counts it. If too many do, it waits here.
+func (s *Session) waitOfKeepAlive() time.Duration {
+	c := s.client
+	wait := shorter(c.cell.options.Lease/4, longestWait)
+	spare := s.lease() - time.Duration(c.cell.roundTrip.Load()) - c.cell.options.Lease/2
+	if spare <= 0 {
+		return 0
+	}
+	if c.waiting.Add(1) <= mostWaiting || s.isQueued.Load() {
+		return wait
+	}
+	c.waiting.Add(-1)
+	timer := time.NewTimer(shorter(wait, spare))
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-s.queued:
+	case <-s.kept.Done():
+	}
+	return 0
 }
 
 func notify(waiter chan<- struct{}) {
@@ -237,16 +286,26 @@ func notify(waiter chan<- struct{}) {
 	}
 }
 
+func (s *Session) loseNow(why string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.lose(why)
+}
+
+// lose needs the mutex.
 func (s *Session) lose(why string) {
-	if s.ctx.Err() == nil {
+	if s.kept.Err() == nil {
+		s.loss = why
 		s.end()
-		// The caller may hold the mutex, and the program's function may be slow.
+		// The program's function may be slow.
 		go s.client.cell.options.Logf("lockservice: session %s is lost: %s", s.ID, why)
 	}
 }
 
 // Close ends the session, with its locks and ephemeral files. If it returns an error, the client tries on.
 func (s *Session) Close(ctx context.Context) error {
+	// A loss before this moment must not look like a release.
+	s.lease()
 	s.abandon()
 	timer := time.NewTimer(s.client.cell.options.Timeout)
 	defer timer.Stop()

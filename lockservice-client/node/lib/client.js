@@ -3,15 +3,14 @@
 // request, also one that arrives late.
 
 const { Cell, pathOf } = require('./cell.js');
+const { changes } = require('./changes.js');
 const { anyOf, backoffMs, pause, sharedController, stopwatch } = require('./clock.js');
 const { LockServiceError, hasCode, withoutEffect } = require('./errors.js');
 const { Session } = require('./session.js');
 const { Settings } = require('./settings.js');
+const { Work, lockOf } = require('./work.js');
 
 /** @import * as Api from './index.d.ts' */
-
-/** A watch notices a replica that hangs after this time and one attempt. */
-const POLL_MS = 5_000;
 
 /** How often a registration looks for its entry. */
 const CHECK_MS = 10_000;
@@ -19,26 +18,25 @@ const CHECK_MS = 10_000;
 /** A proxy that may compress marks the tag as weak. @param {Api.Reply} reply */
 const versionIn = (reply) => String(reply.headers.etag).replace(/^W\//, '');
 
-/** Work may wait only for the signal of its lock, and Node would take that for the end. @param {AbortSignal} signal */
-async function keepRunningUntil(signal) {
-    while (!signal.aborted) await pause(Infinity, [signal]);
-}
-
 /** @param {unknown} error */
 function nullIfMissing(error) {
     if (hasCode(error, 'no-such-node')) return null;
     throw error;
 }
 
-/** @param {Session} session @param {{token: number, sequencer: string}} grant @param {AbortSignal} signal @returns {Api.Lock} */
-const lockOf = (session, { token, sequencer }, signal) => ({
-    token,
-    sequencer,
-    signal,
-    isHeld: () => session.remainingMs() > 0 && !signal.aborted,
-    remainingMs: () => session.remainingMs(),
-    release: () => session.close(),
+/** @param {Api.WriteOptions} options */
+const conditions = ({ ifVersion, ifMissing, sequencer, key }) => ({
+    ...(ifVersion !== undefined && { 'if-match': ifVersion }),
+    ...(ifMissing && { 'if-none-match': '*' }),
+    ...(sequencer !== undefined && { 'lockservice-sequencer': sequencer }),
+    ...(key !== undefined && { 'idempotency-key': key }),
 });
+
+/** @param {string} service @param {string[]} tags */
+function servicePath(service, tags) {
+    const query = [tags].flat().map((tag) => `tag=${encodeURIComponent(tag)}`);
+    return `/v1/services/${encodeURIComponent(service)}?${query.join('&')}`;
+}
 
 /** @implements {Api.Client} */
 class Client {
@@ -75,8 +73,8 @@ class Client {
 
     /** @type {Api.Client['lock']} */
     async lock(name, options = {}) {
-        const { session, grant } = await this.#acquire(name, options, false);
-        return lockOf(session, grant, session.signal);
+        const acquired = await this.#acquire(name, options, false);
+        return lockOf(acquired, acquired.session.signal);
     }
 
     /** @param {string} name @param {Api.LockOptions} options @param {boolean} isCandidate also waits for a cell that it has never reached */
@@ -98,6 +96,7 @@ class Client {
                     // The queue entry stays after this request, and a keep-alive brings the news of the grant.
                     const body = elapsed() < waitMs ? { ...fields, waitMs: 1, keepPlace: true } : fields;
                     const reply = await session.request('PUT', path, { body, signal });
+                    session.setQueued(reply.status === 202);
                     if (reply.status !== 202) {
                         await session.rely(signal);
                         return { session, grant: reply.json };
@@ -124,18 +123,9 @@ class Client {
         return this.#hold(await this.#acquire(name, options, false), work, options.signal);
     }
 
-    /**
-     * The lock stays until the work has stopped, also after `given` has aborted or the client was closed.
-     * @template T @param {{session: Session, grant: {token: number, sequencer: string}}} acquired
-     * @param {(lock: Api.Lock) => T | Promise<T>} work @param {AbortSignal | undefined} given
-     */
-    #hold({ session, grant }, work, given) {
-        const { signal, unlink } = anyOf(session.signal, given);
-        session.hasWork = true;
-        keepRunningUntil(session.signal);
-        const running = Promise.resolve(lockOf(session, grant, signal))
-            .then(work)
-            .finally(() => session.close().then(unlink));
+    /** @template T @param {import('./work.js').Acquired} acquired @param {(lock: Api.Lock) => T | Promise<T>} work @param {AbortSignal | undefined} given */
+    #hold(acquired, work, given, isLeader = false) {
+        const running = new Work(acquired, isLeader).run(work, given);
         this.#work.add(running);
         return running.finally(() => this.#work.delete(running));
     }
@@ -158,7 +148,7 @@ class Client {
             const won = await this.#acquire(name, { note, lockDelayMs, signal }, true).catch((error) => {
                 if (!isOver()) throw error;
             });
-            if (!won || !(await this.#hold(won, standsAgain, signal))) return;
+            if (!won || !(await this.#hold(won, standsAgain, signal, true))) return;
         }
     }
 
@@ -230,12 +220,13 @@ class Client {
 
     /** @type {Api.Client['resolve']} */
     async resolve(service, { tags = [], signal } = {}) {
-        const query = [tags]
-            .flat()
-            .map((tag) => `tag=${encodeURIComponent(tag)}`)
-            .join('&');
-        return (await this.request('GET', `/v1/services/${encodeURIComponent(service)}?${query}`, { signal })).json
-            .instances;
+        return (await this.request('GET', servicePath(service, tags), { signal })).json.instances;
+    }
+
+    /** @type {Api.Client['follow']} */
+    follow(service, { tags = [], signal } = {}) {
+        const what = { name: service, path: servicePath(service, tags) };
+        return changes(this.#cell, what, [signal, this.#closed.signal], (page) => page.json.instances);
     }
 
     /** @type {Api.Client['read']} */
@@ -245,74 +236,76 @@ class Client {
     }
 
     /** @type {Api.Client['write']} */
-    async write(name, content, { ifVersion, ifMissing, sequencer, key, signal } = {}) {
-        const headers = {
-            ...(ifVersion !== undefined && { 'if-match': ifVersion }),
-            ...(ifMissing && { 'if-none-match': '*' }),
-            ...(sequencer !== undefined && { 'lockservice-sequencer': sequencer }),
-            ...(key !== undefined && { 'idempotency-key': key }),
-        };
+    async write(name, content, options = {}) {
         if (typeof content !== 'string' && !(content instanceof Uint8Array)) {
             throw new TypeError('give the content as a string or as bytes');
         }
         const path = `${pathOf('files', name)}?parents=true`;
-        return versionIn(await this.request('PUT', path, { body: Buffer.from(content), headers, signal }));
+        return versionIn(
+            await this.request('PUT', path, {
+                body: Buffer.from(content),
+                headers: conditions(options),
+                signal: options.signal,
+            }),
+        );
     }
 
-    /** @type {Api.Client['watch']} */
-    async *watch(name, { signal } = {}) {
-        pathOf('files', name);
-        const isOver = () => signal?.aborted || this.#closed.signal.aborted;
-        /** @type {Api.File | null | undefined} */
-        let seen;
-        for (let query = '', data, failures = 0; !isOver();) {
-            /** @type {Api.File | null | undefined} */
-            let file = seen;
-            try {
-                const options = { headers: { accept: 'application/json' }, waitMs: query ? POLL_MS : 0, signal };
-                const page = await this.request('GET', `/v1/events?name=${encodeURIComponent(name)}${query}`, options);
-                if (query && page.headers['lockservice-data'] !== data) {
-                    // The cell may have been created again, with new revisions.
-                    query = '';
-                    continue;
-                }
-                if (query) failures = 0;
-                if (!query || page.json.events.length > 0) {
-                    file = await this.read(name, { signal }).catch(nullIfMissing);
-                }
-                query = `&since=${page.json.revision}&waitMs=${POLL_MS}`;
-                data = page.headers['lockservice-data'];
-            } catch (error) {
-                if (isOver()) return;
-                if (!query && !(seen !== undefined && this.#cell.isTemporary(error))) throw error;
-                this.#cell.settings.log(`the watch of ${name} begins again: ${error}`);
-                query = '';
-                await pause(backoffMs(++failures), [signal, this.#closed.signal]);
-            }
-            const isSame =
-                file === seen || (file && seen && file.version === seen.version && file.content.equals(seen.content));
-            if (!isSame) yield (seen = file ?? null);
+    /** @type {Api.Client['delete']} */
+    async delete(name, options = {}) {
+        const request = { headers: conditions({ ...options, ifMissing: false }), signal: options.signal };
+        return (await this.request('DELETE', pathOf('nodes', name), request).catch(nullIfMissing)) !== null;
+    }
+
+    /** @type {Api.Client['list']} */
+    async list(directory, { signal } = {}) {
+        const path = `${pathOf('nodes', directory)}?children=true`;
+        const names = [];
+        for (let after = ''; ;) {
+            const page = await this.request('GET', path + after, { signal }).catch(nullIfMissing);
+            if (!page) return [];
+            for (const { name } of page.json.children) names.push(name.slice(name.lastIndexOf('/') + 1));
+            if (!page.json.next) return names;
+            after = `&after=${encodeURIComponent(page.json.next)}`;
         }
     }
 
-    /** @type {Api.Client['request']} */
-    request(method, path, { body, headers, waitMs, signal: given } = {}) {
-        return this.#untilClosed(given, (signal) =>
-            this.#cell.request(method.toUpperCase(), path, { body, headers, waitMs, signal }),
+    /** @type {Api.Client['watch']} */
+    async *watch(name, { signal: given } = {}) {
+        pathOf('files', name);
+        const what = { name, path: `/v1/events?name=${encodeURIComponent(name)}` };
+        yield* changes(this.#cell, what, [given, this.#closed.signal], (_, signal) =>
+            this.read(name, { signal }).catch(nullIfMissing),
         );
+    }
+
+    /** @type {Api.Client['request']} */
+    async request(method, path, { body, headers, waitMs, signal: given } = {}) {
+        try {
+            return await this.#untilClosed(given, (signal) =>
+                this.#cell.request(method.toUpperCase(), path, { body, headers, waitMs, signal }),
+            );
+        } catch (error) {
+            // The cell has told the work that its hold is over.
+            for (const { work } of hasCode(error, 'sequencer-invalid') ? this.#sessions : []) {
+                if (work && Object.values(headers ?? {}).includes(work.acquired.grant.sequencer)) work.isTold = true;
+            }
+            throw error;
+        }
     }
 
     /** @type {Api.Client['close']} */
     async close() {
         this.#closed.abort(new LockServiceError('closed', 'this client is closed'));
         const ends = [...this.#sessions].map((each) =>
-            each.hasWork ? each.end('the client is closed') : each.close(),
+            each.work ? each.work.stop('the client is closed') : each.close(),
         );
         const done = new AbortController();
         // The work itself may have called this, and would wait for its own end.
         const late = pause(this.#cell.settings.timeoutMs, [done.signal]);
         await Promise.race([Promise.allSettled([...ends, ...this.#work]), late]);
         done.abort();
+        // If the work does not stop, the lease runs out.
+        this.#sessions.forEach((each) => each.lose('its work has not stopped'));
         this.#cell.closeIdle();
     }
 }

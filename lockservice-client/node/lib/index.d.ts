@@ -28,7 +28,7 @@ export interface ClientOptions {
 }
 
 export interface Abortable {
-    /** Ends the call. It then rejects with the signal's reason, but `elect` and `watch` just end. */
+    /** Ends the call. It then rejects with the signal's reason, but `elect`, `watch` and `follow` just end. */
     signal?: AbortSignal | undefined;
 }
 
@@ -150,7 +150,10 @@ export class Client {
     constructor(options?: ClientOptions);
     /** Waits for a lock, also through outages once it has reached the cell. */
     lock(name: string, options?: LockOptions): Promise<Lock>;
-    /** Holds a lock while `work` runs. The signal of the options and `close` abort the lock's signal. */
+    /**
+     * Holds a lock while `work` runs. The signal of the options and `close` abort the lock's signal.
+     * Rejects with `lock-lost` if the lock was lost and the work never noticed.
+     */
     withLock<T>(name: string, work: (lock: Lock) => T | Promise<T>, options?: LockOptions): Promise<T>;
     /**
      * Calls `lead` each time this program becomes the leader. It must end soon after the lock's signal has aborted.
@@ -168,14 +171,26 @@ export class Client {
         service: string,
         options?: Abortable & { tags?: string[] },
     ): Promise<(Instance & { tags: string[]; metadata: Record<string, string>; weight: number })[]>;
+    /** Yields what `resolve` resolves to, now and after each change. It may skip changes. */
+    follow(
+        service: string,
+        options?: Abortable & { tags?: string[] },
+    ): AsyncGenerator<Awaited<ReturnType<Client['resolve']>>, void, void>;
     /** Reads a file, or rejects with `no-such-node`. */
     read(name: string, options?: Abortable): Promise<File>;
     /** Writes a file and the directories above it. Resolves to its version. */
     write(name: string, content: string | Uint8Array, options?: WriteOptions): Promise<string>;
+    /** Deletes a file or an empty directory, and says whether there was one. */
+    delete(name: string, options?: Omit<WriteOptions, 'ifMissing'>): Promise<boolean>;
+    /** The names in a directory, without its own name before them. A missing directory has none. */
+    list(directory: string, options?: Abortable): Promise<string[]>;
     /** Yields the file now and after each change, or null while it is missing. It may skip versions. */
     watch(name: string, options?: Abortable): AsyncGenerator<File | null, void, void>;
     /** Sends any request of the HTTP API, with retries. */
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
-    /** Ends all locks, candidacies, registrations and watches. Stop the work under your locks first. */
+    /**
+     * Ends all locks, candidacies, registrations and watches. The work of `withLock` or `elect` is told as at a loss, and keeps its
+     * lock until it ends. This call waits for that up to the timeout. A lock from `lock` is released at once, so stop its work first.
+     */
     close(): Promise<void>;
 }

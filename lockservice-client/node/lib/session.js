@@ -14,6 +14,9 @@ const DRIFT = 0.16;
 /** Shorter than the timeouts of common proxies. */
 const LONGEST_WAIT_MS = 20_000;
 
+/** Each keep-alive that waits at the cell takes a connection. Further sessions wait here, unless they are in a queue. */
+const MOST_WAITING = 64;
+
 /** A timer does not count the time of a suspension, so a session looks at the clocks this often. */
 const LOOK_MS = 250;
 
@@ -38,9 +41,13 @@ class Session {
     #isReliedOn = false;
     /** @type {Promise<void> | undefined} */
     #closed;
+    /** Aborts when it enters a queue. */
+    #queued = new AbortController();
     wasGranted = false;
-    /** Whether work runs under its lock, which closes it when it has stopped. */
-    hasWork = false;
+    /** Why it has ended, unless the program has closed it. */
+    loss = '';
+    /** The work that runs under its lock, and closes it when it has stopped. @type {import('./work.js').Work | undefined} */
+    work;
     atExit = () => this.close();
 
     /** @param {Cell} cell @param {Set<Session>} sessions @param {string} name @param {Options} options */
@@ -88,7 +95,7 @@ class Session {
 
     remainingMs() {
         const leftMs = this.#trustedMs - this.#elapsed();
-        if (leftMs <= 0 && this.#isReliedOn) this.end('its lease may have run out', this.#cell.settings.log);
+        if (leftMs <= 0 && this.#isReliedOn) this.lose('its lease may have run out');
         return this.signal.aborted ? 0 : Math.max(0, leftMs);
     }
 
@@ -124,30 +131,46 @@ class Session {
         return this.#cell.request(method.toUpperCase(), path, { ...options, headers });
     }
 
+    /** @param {boolean} isQueued */
+    setQueued(isQueued) {
+        if (isQueued) this.#queued.abort();
+        else this.#queued = new AbortController();
+    }
+
     async #keepAlive() {
-        const { leaseMs, log } = this.#cell.settings;
-        const options = { timeoutMs: leaseMs / 6, once: true, isBackground: true, signal: this.signal };
-        for (let ack = 0, hasFailed = false; !this.signal.aborted;) {
-            const hasTime = this.remainingMs() > leaseMs / 2 && !hasFailed;
-            const waitMs = hasTime ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
+        const cell = this.#cell;
+        const { leaseMs, log } = cell.settings;
+        const options = { timeoutMs: leaseMs, isKeepAlive: true, isBackground: true, signal: this.signal };
+        for (let ack = 0, failures = 0; !this.signal.aborted;) {
+            const spareMs = this.remainingMs() - cell.roundTripMs - leaseMs / 2;
+            let waitMs = spareMs > 0 && failures === 0 ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
+            if (waitMs > 0 && cell.waiting >= MOST_WAITING && !this.#queued.signal.aborted) {
+                await pause(Math.min(waitMs, spareMs), [this.signal, this.#queued.signal], true);
+                waitMs = 0;
+            }
+            const timing = { waitMs, isPoll: waitMs > 0, isUrgent: failures > 0 };
             const elapsed = stopwatch();
             /** @type {{waitedMs?: number, remainingMs: number, events: {seq: number, type: string}[]}} */
             let kept;
+            cell.waiting += Math.sign(waitMs);
             try {
                 const path = `/v1/sessions/${this.id}/keepalive`;
-                kept = (await this.#cell.request('POST', path, { ...options, waitMs, body: { ack, waitMs } })).json;
+                kept = (await cell.request('POST', path, { ...options, ...timing, body: { ack, waitMs } })).json;
             } catch (error) {
-                if (hasCode(error, 'session-expired')) this.end('the cell has ended it', log);
-                if (!hasFailed && !this.signal.aborted) log(`session ${this.id} is not renewed yet: ${error}`);
-                hasFailed = true;
+                if (hasCode(error, 'session-expired')) this.lose('the cell has ended it');
+                failures++;
+                if (timing.isPoll || this.signal.aborted) continue;
+                if (failures <= 2) log(`session ${this.id} is not renewed yet: ${error}`);
                 await pause(Math.min(backoffMs(4), leaseMs / 24), [this.signal], true);
                 continue;
+            } finally {
+                cell.waiting -= Math.sign(waitMs);
             }
-            hasFailed = false;
+            failures = 0;
             for (const { seq, type } of kept.events) {
                 ack = seq;
                 this.wasGranted ||= type === 'lock-acquired';
-                if (type === 'lock-lost' || type === 'events-dropped') this.end('its lock was taken away', log);
+                if (type === 'lock-lost' || type === 'events-dropped') this.lose('its lock was taken away');
             }
             this.#trust(elapsed, (kept.waitedMs ?? 0) + kept.remainingMs);
             this.#renewed.abort();
@@ -157,19 +180,31 @@ class Session {
         }
     }
 
-    /** Stops the keep-alives, and tells the program. @param {string} why @param {(message: string) => void} [log] */
-    end(why, log) {
+    /** @param {string} why */
+    lose(why) {
         if (this.signal.aborted) return;
-        const detail = `session ${this.id} is lost: ${why}`;
-        this.#lost.abort(new LockServiceError('session-expired', detail));
-        log?.(detail);
+        this.loss = why;
+        this.#end(why);
+        this.#cell.settings.log(`session ${this.id} is lost: ${why}`);
+    }
+
+    /** Stops the keep-alives, and tells the program. @param {string} why */
+    #end(why) {
+        this.#lost.abort(this.errorOf(why));
+    }
+
+    /** @param {string} why */
+    errorOf(why) {
+        return new LockServiceError('session-expired', `session ${this.id} is lost: ${why}`);
     }
 
     /** Resolves after the first attempts. Only those can keep the program running. */
     close(isBackground = false) {
+        // A loss before this moment must not look like a release.
+        this.remainingMs();
         unclosed.delete(this);
         const closed = (this.#closed ??= this.#delete().then((isGone) => void (isGone || this.#deleteAtLast())));
-        this.end('this program has closed it');
+        this.#end('this program has closed it');
         if (isBackground) return closed;
         // The attempts may have begun in the background, and Node would end while the caller waits.
         const running = setInterval(() => {}, LONGEST_WAIT_MS);

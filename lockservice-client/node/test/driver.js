@@ -1,6 +1,7 @@
 'use strict';
 // Does what the shared scenarios say. Driver.java has the commands.
 
+const { existsSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Client, OutcomeUnknownError } = require('../lib/index.js');
@@ -31,6 +32,19 @@ const commands = {
         held.signal.addEventListener('abort', () => console.log('lost'));
         return held.token;
     },
+    work: (name, end, looks) =>
+        client.withLock(name, async (lock) => {
+            console.log(`works ${name} ${lock.token}`);
+            if (looks) lock.signal.addEventListener('abort', () => existsSync(end) || console.log(`told ${name}`));
+            while (!existsSync(end)) await sleep(50);
+        }),
+    async cycle(name, count) {
+        for (let i = 0; i < Number(count); i++) await client.withLock(name, () => sleep(5));
+    },
+    async many(prefix, count) {
+        const locks = await Promise.all(Array.from({ length: Number(count) }, (_, each) => client.lock(prefix + each)));
+        locks.forEach((each) => each.signal.addEventListener('abort', () => console.log('lost')));
+    },
     remaining: () => Math.floor(held.remainingMs()),
     release: () => held.release(),
     elect: (name) => client.elect(name, lead, { note: 'node', signal }),
@@ -43,6 +57,10 @@ const commands = {
         void (await client.register(service, { id, address: '10.0.0.7', port: 8080, tags: [id] })),
     async resolve(service, tag) {
         return `[${(await client.resolve(service, { tags: [tag] })).map((each) => `${each.id}@${each.address}:${each.port}`)}]`;
+    },
+    async follow(service) {
+        for await (const all of client.follow(service, { signal }))
+            all.forEach(({ id }) => console.log(`follows ${id}`));
     },
     async read(name) {
         const { content, version } = await client.read(name);
@@ -62,14 +80,17 @@ const commands = {
             throw error;
         }
     },
+    delete: (name, ifVersion) => client.delete(name, { ifVersion }),
+    list: async (name) => `[${await client.list(name)}]`,
     async watch(name) {
         for await (const file of client.watch(name, { signal })) console.log(`seen ${file?.content ?? '-'}`);
     },
     ephemeral: async (path) => void (await (await client.session()).request('PUT', path, { body: Buffer.alloc(0) })),
     get: async (path) => (await client.request('GET', path)).body.toString().trim(),
+    close: () => client.close(),
 };
 
-// Nobody closes the client, because a program must end and give its locks back without that.
+// The end of the input does not close the client, because a program must end and give its locks back without that.
 createInterface(process.stdin)
     .on('close', () => ended.abort())
     .on('line', async (line) => {

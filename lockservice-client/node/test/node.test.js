@@ -46,6 +46,44 @@ test('work that throws gives the lock back', async () => {
     assert.equal(await client.leader(name), null);
 });
 
+test('a block fails only if its work has not noticed the loss', async () => {
+    const name = '/ls/local/node/lost';
+    let logged = () => {};
+    const client = new Client({ leaseMs: 600_000, timeoutMs: 60_000, log: () => logged() });
+    const takeAway = () =>
+        Promise.all([
+            new Promise((resolve) => (logged = () => resolve(0))),
+            client.request('DELETE', `/v1/locks${name}?force=true`),
+        ]);
+    /** @typedef {(lock: import('../lib/index.js').Lock) => unknown} Step */
+    const block = (/** @type {Step} */ before, /** @type {Step} */ after) =>
+        client.withLock(name, async (lock) => {
+            const kept = await before(lock);
+            await takeAway();
+            await after(lock);
+            return kept;
+        });
+    const nothing = () => {};
+    await block(nothing, (lock) => lock.isHeld());
+    await block(nothing, ({ signal }) => signal.aborted);
+    await block(nothing, ({ signal }) => assert.throws(() => signal.throwIfAborted()));
+    await block(nothing, ({ sequencer }) => assert.rejects(client.write(`${name}-file`, '', { sequencer })));
+    await block(({ signal }) => signal.addEventListener('abort', nothing), nothing);
+    if ('any' in AbortSignal) await block(({ signal }) => AbortSignal.any([signal]), nothing);
+    await client.withLock(name, (lock) => lock.release());
+
+    const earlier = (/** @type {{signal: AbortSignal}} */ { signal }) => client.leader(name, { signal });
+    await assert.rejects(block(earlier, nothing), { code: 'lock-lost' });
+    await assert.rejects(
+        block(nothing, (lock) => lock.release()),
+        { code: 'lock-lost' },
+    );
+    await assert.rejects(
+        block(nothing, () => assert.fail('broken')),
+        /broken/,
+    );
+});
+
 test('bad settings fail at once and show no secret', async () => {
     for (const cell of [
         '',

@@ -6,11 +6,21 @@ with lockservice.Client().lock("/ls/local/app/nightly") as held:
     print(held.token)
 """
 
-from ._cell import Response
 from ._client import Client, File, Leader
-from ._errors import Closed, Error, LockHeld, NotFound, OutcomeUnknown, SessionExpired, Unavailable, VersionMismatch
+from ._errors import (
+    Closed,
+    Error,
+    LockHeld,
+    LockLost,
+    NotFound,
+    OutcomeUnknown,
+    SessionExpired,
+    Unavailable,
+    VersionMismatch,
+)
 from ._lock import Lock
 from ._registry import Instance, Registration
+from ._replicas import Response
 from ._session import Session
 
 __all__ = [
@@ -22,6 +32,7 @@ __all__ = [
     "Leader",
     "Lock",
     "LockHeld",
+    "LockLost",
     "NotFound",
     "OutcomeUnknown",
     "Registration",

@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
+import builtins
+import inspect
 import os
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Coroutine, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
-from typing import Any
+from typing import Any, overload
 from urllib.parse import quote, urlencode
 
-from ._cell import Cell, Response, log, path_of
-from ._clock import backoff
-from ._errors import Closed, Error, NotFound
+from ._call import Timing
+from ._cell import Cell, path_of
+from ._changes import changes
+from ._election import campaign, campaign_async
+from ._errors import Error, NotFound
 from ._lock import Lock
 from ._registry import Instance, Registration
+from ._replicas import Replicas, Response
 from ._session import Session, Sessions
 from ._settings import FileName, Identity, addresses, pinned_id
-
-# A watch notices a replica that hangs after this time and one attempt.
-_POLL_SECONDS = 5
 
 
 @dataclass(frozen=True)
@@ -69,36 +71,41 @@ class Client:
         replicas, identity = addresses(cell), Identity(authority, certificate, key, token, token_file)
         if replicas[0].tls:
             identity.tls()
-        self._cell = Cell(replicas, identity, timeout, pinned_id(cell_id))
+        self._cell = Cell(Replicas(replicas, identity, pinned_id(cell_id)), timeout)
         program = os.path.basename(sys.argv[0]) if sys.argv else ""
         self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease)
 
     def lock(
         self, name: str, *, wait: float | None = None, shared: bool = False, note: str = "", lock_delay: float = 0
     ) -> Lock:
-        """A lock to use in `with`. That raises LockHeld after `wait` seconds; by default it waits without limit."""
+        """A lock to use in `with`. That raises LockHeld after `wait` seconds; by default it waits without limit.
+
+        The block ends with LockLost if the lock was lost and the work never noticed.
+        """
         return Lock(self._sessions, name, _lock_fields(shared, note, lock_delay), wait)
 
-    def elect(self, name: str, lead: Callable[[Lock], object], *, note: str = "", lock_delay: float = 0) -> None:
+    @overload
+    def elect(  # type: ignore[overload-overlap]
+        self, name: str, lead: Callable[[Lock], Coroutine[Any, Any, object]], *, note: str = "", lock_delay: float = 0
+    ) -> Coroutine[Any, Any, None]: ...
+
+    @overload
+    def elect(self, name: str, lead: Callable[[Lock], object], *, note: str = "", lock_delay: float = 0) -> None: ...
+
+    def elect(self, name: str, lead: Callable[[Lock], object], *, note: str = "", lock_delay: float = 0) -> object:
         """Calls `lead` each time this program becomes the leader. It must return soon after the lock is lost.
 
-        The candidacy ends if `lead` returns or raises while it still leads, or with `close`.
+        The candidacy ends if `lead` returns or raises while it still leads, or with `close`. If `lead` is an
+        `async def`, await the result. Cancelling that task ends the candidacy too.
         """
-        while True:
-            try:
-                held = Lock(self._sessions, name, _lock_fields(False, note, lock_delay), None, True).acquire()
-            except Closed:
-                return
-            try:
-                lead(held)
-                if held.is_held():
-                    return
-            except Exception:
-                if held.is_held():
-                    raise
-                log.warning("the former leader of %s has failed", name, exc_info=True)
-            finally:
-                held.release()
+
+        def new_lock() -> Lock:
+            return Lock(self._sessions, name, _lock_fields(False, note, lock_delay), None, True)
+
+        if inspect.iscoroutinefunction(lead):
+            return campaign_async(new_lock, lead)
+        campaign(new_lock, lead)
+        return None
 
     def leader(self, name: str) -> Leader | None:
         """Who leads an election now."""
@@ -135,9 +142,11 @@ class Client:
 
     def resolve(self, service: str, *, tags: Sequence[str] = ()) -> list[Instance]:
         """The instances that are up and have all these tags."""
-        query = urlencode({"tag": _tags(tags)}, doseq=True, quote_via=quote)
-        found = self.request("GET", f"/v1/services/{quote(service, safe='')}?{query}").json()["instances"]
-        return [Instance(*(each[field.name] for field in fields(Instance))) for each in found]
+        return _instances(self.request("GET", _service_path(service, tags)).json())
+
+    def follow(self, service: str, *, tags: Sequence[str] = ()) -> Iterator[list[Instance]]:
+        """Yields what `resolve` returns, now and after each change. It may skip changes."""
+        return changes(self._sessions, service, _service_path(service, tags), _instances)
 
     def read(self, name: str) -> File:
         """Reads a file, or raises NotFound."""
@@ -158,49 +167,44 @@ class Client:
 
         With `sequencer`, the cell refuses the write unless that lock is still held. `key` is that of an OutcomeUnknown.
         """
-        headers = {
-            "If-Match": if_version,
-            "If-None-Match": "*" if if_missing else None,
-            "Lockservice-Sequencer": sequencer,
-            "Idempotency-Key": key,
-        }
-        given = {header: value for header, value in headers.items() if value is not None}
         body = content.encode() if isinstance(content, str) else memoryview(content).tobytes()
-        return _version(self.request("PUT", path_of("files", name) + "?parents=true", body, given))
+        headers = _conditions(if_version, if_missing, sequencer, key)
+        return _version(self.request("PUT", path_of("files", name) + "?parents=true", body, headers))
+
+    def delete(
+        self, name: str, *, if_version: str | None = None, sequencer: str | None = None, key: str | None = None
+    ) -> bool:
+        """Deletes a file or an empty directory, on conditions as for `write`. Returns False if there was none."""
+        try:
+            self.request("DELETE", path_of("nodes", name), None, _conditions(if_version, False, sequencer, key))
+        except NotFound:
+            return False
+        return True
+
+    def list(self, directory: str) -> builtins.list[str]:
+        """The names in a directory, without its own name before them. A missing directory has none."""
+        path, after, names = path_of("nodes", directory) + "?children=true", "", []
+        while True:
+            try:
+                page = self.request("GET", path + after).json()
+            except NotFound:
+                return []
+            names += [each["name"].rpartition("/")[2] for each in page["children"]]
+            if not page.get("next"):
+                return names
+            after = f"&after={quote(page['next'], safe='')}"
 
     def watch(self, name: str) -> Iterator[File | None]:
         """Yields the file now and after each change, or None while it is missing. It may skip versions."""
-        path_of("files", name)
-        seen: list[File | None] = []
-        since, data, failures = None, None, 0
-        while not self._sessions.closed.is_set():
+
+        def read(_: object) -> File | None:
             try:
-                wait = 0 if since is None else _POLL_SECONDS
-                query = "" if since is None else f"&since={since}&waitMs={wait * 1000}"
-                accept = {"Accept": "application/json"}
-                page = self.request("GET", f"/v1/events?name={quote(name)}{query}", None, accept, wait=wait)
-                if since is not None and page.headers["Lockservice-Data"] != data:
-                    # The cell may have been created again, with new revisions.
-                    since = None
-                    continue
-                if since is None or page.json()["events"]:
-                    try:
-                        file = self.read(name)
-                    except NotFound:
-                        file = None
-                    if seen != [file]:
-                        seen = [file]
-                        yield file
-                failures = failures if since is None else 0
-                since, data = page.json()["revision"], page.headers["Lockservice-Data"]
-            except Closed:
-                return
-            except Error as error:
-                if since is None and not (seen and self._cell.is_temporary(error)):
-                    raise
-                log.warning("the watch of %s begins again: %s", name, error)
-                since, failures = None, failures + 1
-                self._sessions.closed.wait(backoff(failures))
+                return self.read(name)
+            except NotFound:
+                return None
+
+        path_of("files", name)
+        yield from changes(self._sessions, name, f"/v1/events?name={quote(name)}", read)
 
     def request(
         self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None, *, wait: float = 0
@@ -210,10 +214,19 @@ class Client:
         If the request has a `waitMs`, give that time as `wait` too.
         """
         self._sessions.check_open()
-        return self._cell.request(method.upper(), path, body, headers, wait=wait)
+        try:
+            return self._cell.request(method.upper(), path, body, headers, Timing(self._cell.timeout, wait))
+        except Error as error:
+            if error.code == "sequencer-invalid":
+                self._sessions.refused((headers or {}).values())
+            raise
 
     def close(self) -> None:
-        """Ends all locks, candidacies, registrations and watches. Stop the work under your locks first."""
+        """Ends all locks, candidacies, registrations and watches.
+
+        The work of a `with` or an `elect` is told as at a loss, and keeps its lock until it ends. This call waits for
+        that up to the timeout. A lock from `acquire` is released at once, so stop its work first.
+        """
         self._sessions.close()
 
     def __enter__(self) -> Client:
@@ -225,6 +238,24 @@ class Client:
 
 def _lock_fields(shared: bool, note: str, lock_delay: float) -> dict[str, Any]:
     return {"mode": "shared" if shared else "exclusive", "note": note, "lockDelayMs": round(lock_delay * 1000)}
+
+
+def _conditions(if_version: str | None, if_missing: bool, sequencer: str | None, key: str | None) -> dict[str, str]:
+    headers = {
+        "If-Match": if_version,
+        "If-None-Match": "*" if if_missing else None,
+        "Lockservice-Sequencer": sequencer,
+        "Idempotency-Key": key,
+    }
+    return {header: value for header, value in headers.items() if value is not None}
+
+
+def _service_path(service: str, tags: Sequence[str]) -> str:
+    return f"/v1/services/{quote(service, safe='')}?{urlencode({'tag': _tags(tags)}, doseq=True, quote_via=quote)}"
+
+
+def _instances(page: Any) -> list[Instance]:
+    return [Instance(*(each[field.name] for field in fields(Instance))) for each in page["instances"]]
 
 
 def _tags(tags: Sequence[str]) -> list[str]:

@@ -34,6 +34,10 @@ class LockHeld(Error):
     """Somebody else holds the lock, or its lock-delay still runs."""
 
 
+class LockLost(Error):
+    """A block has lost its lock, and its work never noticed. Others may have held the lock meanwhile."""
+
+
 class NotFound(Error):
     """No file or directory has this name."""
 

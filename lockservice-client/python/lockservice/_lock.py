@@ -9,9 +9,10 @@ import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from ._cell import log, path_of
+from ._cell import path_of
 from ._clock import Stopwatch, backoff
-from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
+from ._errors import Closed, Error, LockLost, OutcomeUnknown, SessionExpired, Unavailable
+from ._replicas import log
 from ._session import Session, Sessions
 
 _T = TypeVar("_T")
@@ -36,6 +37,7 @@ class Lock:
         self._wait = math.inf if wait is None else wait
         self._is_candidate = is_candidate
         self._session: Session | None = None
+        self._worker: threading.Thread | None = None
         self._is_used = False
         self._is_granted = False
         self._is_released = False
@@ -91,11 +93,16 @@ class Lock:
         queued = {"waitMs": 1, "keepPlace": True} if left > 0 else {}
         response = session.request("PUT", self._path, {**self._fields, **queued})
         if response.status == 202:
+            session._is_queued = True
+            session._notify()
             session._wait(lambda: session._was_granted, left)
             return
+        session._is_queued = False
         session._rely()
-        session._leading_thread = threading.current_thread() if self._is_candidate else None
         self.token, self.sequencer = response.json()["token"], response.json()["sequencer"]
+        session._worker, session._sequencer = self._worker, self.sequencer
+        # A close that has not seen the worker releases the lock.
+        self._check_wanted()
         self._is_granted = True
 
     def remaining(self) -> float:
@@ -124,26 +131,35 @@ class Lock:
             self._session.close()
 
     def __enter__(self) -> Lock:
+        self._worker = threading.current_thread()
         return self.acquire()
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, *exception: object) -> None:
         self.release()
+        self._report_loss(exception[1] if exception else None)
 
     async def __aenter__(self) -> Lock:
         import asyncio
 
+        self._worker = threading.current_thread()
         try:
-            return await _in_thread(self.acquire)
+            return await in_thread(self.acquire)
         except asyncio.CancelledError:
             # The thread still waits.
-            await _in_thread(self.release)
+            await in_thread(self.release)
             raise
 
-    async def __aexit__(self, *_: object) -> None:
-        await _in_thread(self.release)
+    async def __aexit__(self, *exception: object) -> None:
+        await in_thread(self.release)
+        self._report_loss(exception[1] if exception else None)
+
+    def _report_loss(self, error: object) -> None:
+        is_success = error is None or (isinstance(error, SystemExit) and not error.code)
+        if is_success and self._session and self._session._loss and not self._session._is_told:
+            raise LockLost("lock-lost", f"{self.name} was lost during the work, because {self._session._loss}")
 
 
-async def _in_thread(call: Callable[[], _T]) -> _T:
+async def in_thread(call: Callable[[], _T]) -> _T:
     """Not in asyncio's pool: tasks that wait could take all its threads, and the holder could never release."""
     import asyncio
     from concurrent.futures import Future

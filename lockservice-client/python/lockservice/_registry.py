@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
-from ._cell import log
 from ._clock import backoff
 from ._errors import Error, NotFound
+from ._replicas import log
 from ._session import Session, Sessions
 
 _CHECK_SECONDS = 10

@@ -9,18 +9,23 @@ import re
 import socket
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ._cell import Cell, Response, log
+from ._call import Timing
+from ._cell import Cell
 from ._clock import Stopwatch, backoff
 from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
+from ._replicas import Response, log
 
 # The cell's clock may be faster by this share, as its setting clock.driftPercent allows by default.
 _DRIFT = 0.16
 
 # Shorter than the timeouts of common proxies.
 _LONGEST_WAIT_SECONDS = 20
+
+# Each keep-alive that waits at the cell takes a connection. Further sessions wait here, unless they are in a queue.
+_MOST_WAITING = 64
 
 # A wait does not count the time of a suspension, so it looks at the clocks this often.
 _LOOK_SECONDS = 0.25
@@ -40,6 +45,7 @@ class Sessions:
         self.closed = threading.Event()
         self._name = name
         self.lease = lease
+        self.waiting: set[Session] = set()
 
     def check_open(self) -> None:
         if self.closed.is_set():
@@ -60,28 +66,37 @@ class Sessions:
         self.check_open()
         return session
 
+    def refused(self, headers: Collection[str]) -> None:
+        """The cell has refused the sequencer among these values, so the program knows of that loss."""
+        for each in list(_open):
+            each._is_told |= each._sequencer in headers
+
     def close(self) -> None:
         self.closed.set()
-        _close_all([each for each in list(_open) if each._client is self], spares_leaders=True)
+        _close_all([each for each in list(_open) if each._client is self], is_exit=False)
         self.cell.close()
 
 
-def _close_all(sessions: list[Session], spares_leaders: bool) -> None:
-    """An election closes its session itself, when the leader's work has stopped."""
-    started = Stopwatch()
+def _close_all(sessions: list[Session], is_exit: bool) -> None:
+    """Work is only told to stop. Its end closes its session."""
+    started, caller = Stopwatch(), threading.current_thread()
     own = [each for each in sessions if each._process == os.getpid()]
     for each in own:
         each._client.closed.set()
-        each._end()
-        if not (spares_leaders and each._leading_thread):
+        if each._worker and is_exit and (each._worker is caller or not each._worker.is_alive()):
+            each._worker = None
+        if each._worker:
+            each._stopping = each._stopping or started
+            each._notify()
+        else:
             each._close(0)
     for each in own:
         # A signal handler runs in the thread whose work it would wait for.
-        if not (spares_leaders and each._leading_thread is threading.current_thread()):
+        if each._worker is not caller or each._closing.locked():
             each._deleted.wait(each._cell.timeout - started.elapsed())
 
 
-atexit.register(lambda: _close_all(list(_open), spares_leaders=False))
+atexit.register(lambda: _close_all(list(_open), is_exit=True))
 
 
 class Session:
@@ -97,8 +112,15 @@ class Session:
         self._changed = threading.Condition()
         # Until a program relies on the lease, the session outlasts any outage that the cell forgives.
         self._is_relied_on = False
-        self._leading_thread: threading.Thread | None = None
+        # The thread that works under its lock, and since when that work should stop.
+        self._worker: threading.Thread | None = None
+        self._stopping: Stopwatch | None = None
+        self._sequencer: str | None = None
         self._is_over = False
+        # Why it has ended, unless the program has closed it, and whether the program has seen the end.
+        self._loss: str | None = None
+        self._is_told = False
+        self._is_queued = False
         self._was_granted = False
         self._closing = threading.Lock()
         self._deleted = threading.Event()
@@ -111,6 +133,11 @@ class Session:
 
     def remaining(self) -> float:
         """For how many seconds the session certainly lives without another reply of the cell. 0 once it is lost."""
+        left = 0 if self._stopping else self._left()
+        self._is_told |= left == 0
+        return left
+
+    def _left(self) -> float:
         sent, seconds = self._trusted
         left = seconds - sent.elapsed()
         if self._process != os.getpid():
@@ -121,18 +148,20 @@ class Session:
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits until the session is lost or closed. Returns False if the timeout came first."""
-        self._wait(lambda: False, timeout)
-        return self._is_over
+        self._wait(lambda: self._stopping is not None, timeout)
+        has_ended = self._is_over or self._stopping is not None
+        self._is_told |= has_ended
+        return has_ended
 
     def _wait(self, is_done: Callable[[], bool], timeout: float | None) -> None:
         started = Stopwatch()
-        self.remaining()
+        self._left()
         if self._is_over:
             # After a fork, a thread that is gone may hold the mutex.
             return
         with self._changed:
             while True:
-                lease = self.remaining()
+                lease = self._left()
                 left = math.inf if timeout is None else timeout - started.elapsed()
                 if self._is_over or is_done() or left <= 0:
                     return
@@ -140,14 +169,14 @@ class Session:
 
     def _rely(self) -> None:
         """Waits until the lease is certain. It may have run out while a reply was on its way."""
-        self._wait(lambda: self.remaining() > 0, self._cell.timeout)
-        if self.remaining() == 0 and not self._is_over:
+        self._wait(lambda: self._left() > 0, self._cell.timeout)
+        if self._left() == 0 and not self._is_over:
             raise Unavailable("unavailable", "the cell does not confirm the session")
         self._is_relied_on = True
         self._check()
 
     def _check(self) -> None:
-        self.remaining()
+        self._left()
         if self._is_over:
             raise SessionExpired("session-expired", f"session {self.id} is lost or closed")
 
@@ -157,29 +186,38 @@ class Session:
         """Like `Client.request`, in this session."""
         self._check()
         headers = {**(headers or {}), "Lockservice-Session": self.id}
-        return self._cell.request(method.upper(), path, body, headers, wait=wait)
+        return self._cell.request(method.upper(), path, body, headers, Timing(self._cell.timeout, wait))
 
     def _keep_alive(self) -> None:
-        ack, has_failed = 0, False
-        while True:
-            has_time = self.remaining() > self._lease / 2 and not has_failed
-            if self._is_over:
-                return
-            wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if has_time else 0
+        ack, failures, waiting = 0, 0, self._client.waiting
+        # If the work does not stop, the lease runs out.
+        while not self._is_over and not (self._stopping and self._stopping.elapsed() >= self._cell.timeout):
+            spare = self._left() - self._cell.replicas.round_trip - self._lease / 2
+            wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if spare > 0 and not failures else 0
+            if wait and len(waiting) >= _MOST_WAITING and not self._is_queued:
+                with self._changed:
+                    self._changed.wait_for(lambda: self._is_over or self._is_queued, min(wait, spare))
+                wait = 0
+            elif wait:
+                waiting.add(self)
             fields = {"ack": ack, "waitMs": int(wait * 1000)}
+            timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, is_urgent=failures > 0)
             path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
             try:
-                kept = self._cell.request("POST", path, fields, wait=wait, timeout=self._lease / 6, once=True).json()
+                kept = self._cell.request("POST", path, fields, None, timing, lambda: self._is_over).json()
             except SessionExpired:
                 self._end("the cell has ended it")
                 return
             except Error as error:
-                if not has_failed:
-                    log.warning("session %s is not renewed yet: %s", self.id, error)
-                has_failed = True
-                time.sleep(min(backoff(4), self._lease / 24))
+                failures += 1
+                if not wait and not self._is_over:
+                    if failures <= 2:
+                        log.warning("session %s is not renewed yet: %s", self.id, error)
+                    time.sleep(min(backoff(4), self._lease / 24))
                 continue
-            has_failed = False
+            finally:
+                waiting.discard(self)
+            failures = 0
             self._renewed(kept, sent)
             if kept["events"]:
                 ack = kept["events"][-1]["seq"]
@@ -193,15 +231,21 @@ class Session:
             self._end("its lock was taken away")
         with self._changed:
             # A late reply must not hide that the lease had run out.
-            self.remaining()
+            self._left()
             self._trusted = (sent, self._trust(kept.get("waitedMs", 0) + kept["remainingMs"]))
             self._was_granted |= "lock-acquired" in types
             self._changed.notify_all()
 
     def _end(self, why: str | None = None) -> None:
-        was_over, self._is_over = self._is_over, True
-        if why and not was_over:
+        is_loss = why and not self._is_over
+        if is_loss:
+            self._loss = why
+        self._is_over = True
+        if is_loss:
             log.warning("session %s is lost: %s", self.id, why)
+        self._notify()
+
+    def _notify(self) -> None:
         if self._process == os.getpid():
             with self._changed:
                 self._changed.notify_all()
@@ -211,6 +255,7 @@ class Session:
         self._close(self._cell.timeout)
 
     def _close(self, timeout: float) -> None:
+        self._left()
         self._end()
         if self._process != os.getpid():
             return

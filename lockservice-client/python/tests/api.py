@@ -19,6 +19,11 @@ def alternatives(annotation: ast.expr) -> list[str]:
 def print_function(name: str, function: Callable[..., object]) -> None:
     signature = inspect.signature(function)
     print(name, "resolves to" if inspect.iscoroutinefunction(function) else "returns", signature.return_annotation)
+    for node in ast.walk(ast.parse(inspect.getsource(sys.modules[function.__module__]))):
+        if not isinstance(node, ast.FunctionDef) or node.name != function.__name__:
+            continue
+        if "overload" in map(ast.unparse, node.decorator_list):
+            print(name, "returns", node.returns and ast.unparse(node.returns))
     for position, each in enumerate(signature.parameters.values()):
         if each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
             print(name, "takes", each.kind.name)

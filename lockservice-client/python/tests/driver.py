@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
+import os
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import lockservice
 
 client = lockservice.Client(lease=int(sys.argv[1]) / 1000, timeout=int(sys.argv[2]) / 1000)
-output = threading.Lock()
 
 
 def say(line: str) -> None:
-    with output:
-        # One write, because an unbuffered print lets the client's log come before the line break.
-        sys.stdout.write(line + "\n")
-        sys.stdout.flush()
+    # Without a buffer, because Python aborts if a thread holds its mutex at the exit.
+    os.write(1, f"{line}\n".encode())
 
 
 class Commands:
@@ -32,6 +31,31 @@ class Commands:
 
         threading.Thread(target=report, daemon=True).start()
         return held.token
+
+    def work(self, name: str, end: str, looks: str = "") -> None:
+        with client.lock(name) as held:
+            say(f"works {name} {held.token}")
+            while not os.path.exists(end):
+                if looks and not held.is_held():
+                    looks = ""
+                    say(f"told {name}")
+                time.sleep(0.05)
+
+    def cycle(self, name: str, count: str) -> None:
+        for _ in range(int(count)):
+            with client.lock(name):
+                time.sleep(0.005)
+
+    def many(self, prefix: str, count: str) -> None:
+        with ThreadPoolExecutor(int(count)) as threads:
+            locks = list(threads.map(lambda each: client.lock(f"{prefix}{each}").acquire(), range(int(count))))
+
+        def report() -> None:
+            while all(each.is_held() for each in locks):
+                time.sleep(0.2)
+            say("lost")
+
+        threading.Thread(target=report, daemon=True).start()
 
     def remaining(self) -> object:
         return int(self.held.remaining() * 1000)
@@ -68,6 +92,11 @@ class Commands:
             + "]"
         )
 
+    def follow(self, service: str) -> None:
+        for instances in client.follow(service):
+            for each in instances:
+                say(f"follows {each.id}")
+
     def read(self, name: str) -> object:
         file = client.read(name)
         return f"{file.text} {file.version}"
@@ -82,6 +111,12 @@ class Commands:
             self.key = unknown.key
             raise
 
+    def delete(self, name: str, version: str | None = None) -> object:
+        return str(client.delete(name, if_version=version)).lower()
+
+    def list(self, name: str) -> object:
+        return f"[{','.join(client.list(name))}]"
+
     def watch(self, name: str) -> None:
         for file in client.watch(name):
             say(f"seen {file.text if file else '-'}")
@@ -91,6 +126,9 @@ class Commands:
 
     def get(self, path: str) -> object:
         return client.request("GET", path).body.decode().strip()
+
+    def close(self) -> None:
+        client.close()
 
 
 def run(commands: Commands, verb: str, *arguments: str) -> None:
@@ -105,5 +143,3 @@ if __name__ == "__main__":
     commands = Commands()
     for line in sys.stdin:
         threading.Thread(target=run, args=(commands, *line.rstrip("\n").split("\t")), daemon=True).start()
-    # Python aborts if a thread still prints while it exits.
-    output.acquire()

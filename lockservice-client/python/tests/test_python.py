@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import os
+import subprocess
+import sys
 import threading
 import unittest
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import lockservice
@@ -85,6 +88,80 @@ class PythonTest(unittest.TestCase):
         # A wait for its own work would take this timeout, which is longer than that of the tests.
         client = lockservice.Client(timeout=3600)
         client.elect(self.name, lambda _: client.close())
+        self.assertIsNone(self.client.leader(self.name))
+
+    def take_away(self, held: lockservice.Lock) -> None:
+        """Returns when the client knows of the loss, which the work has not looked at."""
+        with self.assertLogs("lockservice") as logs:
+            self.client.request("DELETE", f"/v1/locks{held.name}?force=true")
+            while not logs.output:
+                self.client.leader(held.name)
+
+    def test_a_block_fails_only_if_its_work_has_not_noticed_the_loss(self) -> None:
+        def refused(held: lockservice.Lock) -> None:
+            self.assertRaises(lockservice.Error, self.client.write, self.name + "-file", "", sequencer=held.sequencer)
+
+        looks: list[Callable[[lockservice.Lock], object]]
+        looks = [lockservice.Lock.is_held, lockservice.Lock.remaining, lockservice.Lock.wait_lost, refused]
+        for look in looks:
+            with self.client.lock(self.name) as held:
+                self.take_away(held)
+                look(held)
+        with self.client.lock(self.name) as held:
+            held.release()
+        ends: list[Callable[[lockservice.Lock], object]] = [id, lockservice.Lock.release, lambda _: sys.exit(0)]
+        for end in ends:
+            with self.assertRaises(lockservice.LockLost), self.client.lock(self.name) as held:
+                self.assertTrue(held.is_held())
+                self.take_away(held)
+                end(held)
+        with self.assertRaises(KeyError), self.client.lock(self.name) as held:
+            self.take_away(held)
+            raise KeyError
+
+    def test_an_election_in_asyncio_stands_again_and_ends_with_its_task(self) -> None:
+        async def run() -> None:
+            tokens: asyncio.Queue[int] = asyncio.Queue()
+
+            async def lead(held: lockservice.Lock) -> None:
+                tokens.put_nowait(held.token)
+                await held.lost()
+
+            election = asyncio.ensure_future(self.client.elect(self.name, lead))
+            first = await tokens.get()
+            await asyncio.to_thread(self.client.request, "DELETE", f"/v1/locks{self.name}?force=true")
+            self.assertLess(first, await tokens.get())
+            election.cancel()
+            await asyncio.wait([election])
+            self.assertIsNone(self.client.leader(self.name))
+
+        asyncio.run(run())
+
+    def test_a_close_inside_a_block_releases_only_at_its_end(self) -> None:
+        client = lockservice.Client(timeout=3600)
+        with client.lock(self.name, note="me"):
+            client.close()
+            self.assertIsNotNone(self.client.leader(self.name))
+        self.assertIsNone(self.client.leader(self.name))
+
+    def test_the_exit_waits_for_a_block_in_a_daemon_thread(self) -> None:
+        program = """if True:
+            import lockservice, sys, threading
+            began = threading.Event()
+            def work():
+                with lockservice.Client(lease=600, timeout=60).lock(sys.argv[1]) as held:
+                    began.set()
+                    held.wait_lost()
+                    print("told", flush=True)
+                    input()
+            threading.Thread(target=work, daemon=True).start()
+            began.wait()
+        """
+        command = [sys.executable, "-c", program, self.name]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as child:
+            self.assertEqual("told\n", child.stdout and child.stdout.readline())
+            self.assertIsNotNone(self.client.leader(self.name))
+            child.communicate("\n")
         self.assertIsNone(self.client.leader(self.name))
 
     def test_bad_settings_fail_at_once_and_show_no_secret(self) -> None:

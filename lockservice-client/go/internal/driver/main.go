@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -64,6 +65,14 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 	switch verb {
 	case "lock":
 		return lock(ctx, name, second)
+	case "work":
+		return "ok", work(ctx, name, second, third != "")
+	case "cycle":
+		return "ok", cycle(ctx, name, second)
+	case "many":
+		return "ok", many(ctx, name, second)
+	case "close":
+		return "ok", client.Close()
 	case "remaining":
 		return held.Load().Remaining().Milliseconds(), nil
 	case "release":
@@ -91,6 +100,21 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 			found = append(found, fmt.Sprintf("%s@%s:%d", each.ID, each.Address, each.Port))
 		}
 		return found, err
+	case "follow":
+		return "ok", client.Follow(ctx, name, func(all []lockservice.Instance) error {
+			for _, each := range all {
+				fmt.Println("follows", each.ID)
+			}
+			return nil
+		})
+	case "delete":
+		if second == "" {
+			return client.Delete(ctx, name)
+		}
+		return client.Delete(ctx, name, lockservice.IfVersion(second))
+	case "list":
+		names, err := client.List(ctx, name)
+		return "[" + strings.Join(names, ",") + "]", err
 	case "read":
 		file, err := client.Read(ctx, name)
 		if err != nil {
@@ -144,6 +168,45 @@ func lock(ctx context.Context, name, waitMs string) (any, error) {
 		fmt.Println("lost")
 	}()
 	return lock.Token, nil
+}
+
+func work(ctx context.Context, name, end string, looks bool) error {
+	return client.WithLock(ctx, name, func(ctx context.Context, lock *lockservice.Lock) error {
+		fmt.Println("works", name, lock.Token)
+		for _, err := os.Stat(end); err != nil; _, err = os.Stat(end) {
+			if looks && ctx.Err() != nil {
+				looks = false
+				fmt.Println("told", name)
+			}
+			time.Sleep(50 * time.Millisecond)
+		}
+		return nil
+	})
+}
+
+func cycle(ctx context.Context, name, times string) (err error) {
+	for count, _ := strconv.Atoi(times); count > 0 && err == nil; count-- {
+		err = client.WithLock(ctx, name, func(context.Context, *lockservice.Lock) error {
+			time.Sleep(5 * time.Millisecond)
+			return nil
+		})
+	}
+	return err
+}
+
+func many(ctx context.Context, prefix, number string) (err error) {
+	count, _ := strconv.Atoi(number)
+	results := make(chan error, count)
+	for i := 0; i < count; i++ {
+		go func(name string) {
+			_, err := lock(ctx, name, "")
+			results <- err
+		}(fmt.Sprint(prefix, i))
+	}
+	for ; count > 0 && err == nil; count-- {
+		err = <-results
+	}
+	return err
 }
 
 func lead(_ context.Context, lock *lockservice.Lock) error {

@@ -7,6 +7,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +18,8 @@ final class Balancer implements AutoCloseable {
     private final List<NetSocket> connections = new ArrayList<>();
     private final NetServer server;
     private List<String> urls;
+    private int accepted;
+    private volatile long delayMs;
 
     Balancer(String... replicas) {
         urls = List.of(replicas);
@@ -27,6 +30,16 @@ final class Balancer implements AutoCloseable {
         return "http://127.0.0.1:" + server.actualPort();
     }
 
+    /** How many connections it has accepted so far. */
+    synchronized int accepted() {
+        return accepted;
+    }
+
+    /** On new connections, each byte of the replicas comes late by this time. */
+    void delayReplies(Duration delay) {
+        delayMs = delay.toMillis();
+    }
+
     /** Breaks all connections. The next one goes to the first of these replicas, or breaks if there are none. */
     synchronized void leadTo(String... replicas) {
         urls = List.of(replicas);
@@ -35,6 +48,7 @@ final class Balancer implements AutoCloseable {
     }
 
     private synchronized void connect(NetSocket in) {
+        accepted++;
         if (urls.isEmpty()) {
             in.close();
             return;
@@ -45,8 +59,18 @@ final class Balancer implements AutoCloseable {
                 .onFailure(down -> in.close())
                 .onSuccess(out -> {
                     in.pipeTo(out);
-                    out.pipeTo(in);
+                    carry(out, in, delayMs);
                 });
+    }
+
+    /** Timers with the same delay fire in the order in which they were set. */
+    private void carry(NetSocket from, NetSocket to, long lateMs) {
+        if (lateMs == 0) {
+            from.pipeTo(to);
+        } else {
+            from.handler(bytes -> vertx.setTimer(lateMs, due -> to.write(bytes)));
+            from.closeHandler(closed -> vertx.setTimer(lateMs, due -> to.close()));
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.lockservice.client.languages;
 
 import io.lockservice.process.Backoff;
+import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +18,9 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * lock NAME [WAIT_MS]            the token. Prints "lost" when the lock is lost or released
+ * work NAME FILE [looks]         a block that runs until the file exists. Prints "works NAME TOKEN", and with "looks" also "told NAME"
+ * cycle NAME COUNT               takes and releases a lock so often
+ * many PREFIX COUNT              takes so many locks at once, and keeps them. Prints "lost" for each that it loses
  * remaining                      the milliseconds for which the last lock is certainly held
  * release
  * elect NAME                     prints "leads TOKEN NANOS", "believes TOKEN NANOS" again and again, and "stopped TOKEN"
@@ -24,12 +28,18 @@ import java.util.regex.Pattern;
  * fenced NAME                    writes with the last sequencer, even if that lock is lost; the token and the version
  * register SERVICE ID            with the id as a tag
  * resolve SERVICE TAG            [ID@ADDRESS:PORT]
+ * follow SERVICE                 prints "follows ID" for each instance, again and again
  * read NAME                      the content and the version
  * write NAME CONTENT [VERSION]   the version. "-" is that of a missing file. Repeats a write whose outcome is unknown
+ * delete NAME [VERSION]          whether there was a node
+ * list NAME                      [NAME,NAME]
  * watch NAME                     prints "seen CONTENT", or "seen -"
  * ephemeral PATH                 sends a PUT in a new session
  * get PATH                       the body
+ * close                          shuts the client down
  * </pre>
+ *
+ * <p>The driver of lockctl has only work, elect, register, follow, read, watch and close. It prints no result for register.
  */
 final class Driver implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -99,6 +109,15 @@ final class Driver implements AutoCloseable {
         }
     }
 
+    /** Sends a signal to the program and to all that it has started. */
+    void signal(String name) throws IOException, InterruptedException {
+        List<String> kill = new ArrayList<>(
+                List.of("kill", "-" + name, Long.toString(program.process().pid())));
+        program.process().descendants().forEach(each -> kill.add(Long.toString(each.pid())));
+        // One of them may have ended meanwhile, so the status does not count.
+        Programs.run(kill);
+    }
+
     /** Ends the input, and returns the exit status. */
     int end() throws IOException, InterruptedException {
         program.process().getOutputStream().close();
@@ -112,7 +131,7 @@ final class Driver implements AutoCloseable {
 
     @Override
     public String toString() {
-        List<String> lines = program.all("^(?!believes|remaining)(.+)");
+        List<String> lines = program.all("^(?!believes|remaining|follows)(.+)");
         return language + ":\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
     }
 }

@@ -18,7 +18,11 @@ final class Drivers implements AutoCloseable {
     }
 
     Drivers(Driver.Settings settings) throws IOException, InterruptedException {
-        for (Language each : Language.values()) {
+        this(Language.LIBRARIES, settings);
+    }
+
+    Drivers(List<Language> languages, Driver.Settings settings) throws IOException, InterruptedException {
+        for (Language each : languages) {
             all.add(new Driver(each, each.sources(), settings));
         }
     }

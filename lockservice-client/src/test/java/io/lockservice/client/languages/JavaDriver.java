@@ -16,12 +16,16 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the shared scenarios say, with {@link LockService} alone. {@link Driver} has the commands. */
@@ -81,6 +85,11 @@ final class JavaDriver {
                 cell.watch(
                         name,
                         file -> OUT.println("seen " + file.map(CellFile::text).orElse("-")));
+            case "follow" -> cell.follow(name, all -> all.forEach(each -> OUT.println("follows " + each.id())));
+            case "work" -> work(name, Path.of(second), !third.isEmpty());
+            case "cycle" -> cycle(name, Integer.parseInt(second));
+            case "many" -> many(name, Integer.parseInt(second));
+            case "close" -> cell.close();
             case "ephemeral" ->
                 cell.write(URI.create(name).getPath().substring("/v1/files".length()), "", WriteOption.ephemeral());
             default -> {
@@ -103,6 +112,8 @@ final class JavaDriver {
             case "read" ->
                 cell.read(name).map(file -> file.text() + " " + file.version()).orElse("error no-such-node");
             case "write" -> write(name, second, third);
+            case "delete" -> second.isEmpty() ? cell.delete(name) : cell.delete(name, WriteOption.ifVersion(second));
+            case "list" -> "[" + String.join(",", cell.list(name)) + "]";
             case "get" -> cell.request("GET", name, "").strip();
             default -> throw new IllegalArgumentException(verb);
         };
@@ -120,6 +131,41 @@ final class JavaDriver {
             return "lost";
         });
         return hold.token();
+    }
+
+    private void work(String name, Path end, boolean looks) throws InterruptedException {
+        try (Hold hold = cell.lock(name)) {
+            OUT.println("works " + name + " " + hold.token());
+            for (boolean isLooking = looks; !Files.exists(end); Thread.sleep(50)) {
+                if (isLooking && !hold.isHeld()) {
+                    isLooking = false;
+                    OUT.println("told " + name);
+                }
+            }
+        }
+    }
+
+    private void cycle(String name, int count) throws InterruptedException {
+        for (int i = 0; i < count; i++) {
+            try (Hold hold = cell.lock(name)) {
+                hold.waitLost(Duration.ofMillis(5));
+            }
+        }
+    }
+
+    private void many(String prefix, int count) {
+        IntStream.range(0, count)
+                .mapToObj(each -> CompletableFuture.runAsync(() -> keep(prefix + each), work -> new Thread(work).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private void keep(String name) {
+        try {
+            cell.lock(name).onLost(() -> OUT.println("lost"));
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private String fenced(String name, Hold with) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.lockservice.client.languages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.client.cli.Main;
 import io.lockservice.process.Programs;
 import java.io.File;
 import java.io.IOException;
@@ -11,13 +12,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The languages that have a client, and how to run their programs. */
 enum Language {
     PYTHON,
     GO,
     NODE,
-    JAVA;
+    JAVA,
+    LOCKCTL;
+
+    /** The clients whose drivers know all commands. */
+    static final List<Language> LIBRARIES = List.of(PYTHON, GO, NODE, JAVA);
 
     /** The languages whose client is in the directory of their name. */
     static final List<Language> SMALL = List.of(PYTHON, GO, NODE);
@@ -44,6 +50,13 @@ enum Language {
             case GO -> List.of(goDriver(sources));
             case NODE -> List.of("env", "node", sources + "/test/driver.js");
             case JAVA -> Programs.java(JavaDriver.class, JAVA_CLASS_PATH, List.of("-XX:+UseSerialGC"));
+            case LOCKCTL ->
+                Stream.concat(
+                                Stream.of("bash", "src/test/scripts/lockctl-driver"),
+                                Programs.java(
+                                        Main.class, System.getProperty("java.class.path"), List.of("-XX:+UseSerialGC"))
+                                        .stream())
+                        .toList();
         };
     }
 

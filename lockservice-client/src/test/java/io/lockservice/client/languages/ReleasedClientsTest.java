@@ -67,7 +67,7 @@ class ReleasedClientsTest {
                         "TypeScript is not installed: run `npm ci` in " + language.sources());
                 yield "node test/api.js";
             }
-            case JAVA -> throw new IllegalArgumentException("PublicApiTest checks the Java client");
+            case JAVA, LOCKCTL -> throw new IllegalArgumentException("PublicApiTest checks the Java client");
         };
         return Language.shell(language.sources(), Map.of("CLIENT", sources.toString()), printer + " \"$CLIENT\"")
                 .lines()

@@ -115,7 +115,7 @@ class ScenariosTest {
                 Operation.put(path("files", driver, "file") + "?parents=true").withBody(Buffer.buffer(content))));
     }
 
-    private static void until(String what, BooleanSupplier isSo) {
+    static void until(String what, BooleanSupplier isSo) {
         long endNanos = System.nanoTime() + PATIENT.toNanos();
         for (Backoff backoff = new Backoff(); !isSo.getAsBoolean(); backoff.pause()) {
             assertTrue(System.nanoTime() - endNanos < 0, what);
@@ -179,9 +179,11 @@ class ScenariosTest {
                 await(operator.execute(Operation.delete(path("nodes", driver, "file"))));
                 driver.await("(seen -)", 1);
                 assertEquals("error content-too-large", driver.ask("write", file, "x".repeat(300_000)));
+                listAndDelete(driver);
                 assertEquals("error bad-request", driver.ask("get", "/v1/cell?unknown=1"));
 
                 assertEquals("-", driver.ask("leader", name(driver, "election")));
+                driver.send("follow", service());
                 leadAndRegister(driver);
                 assertEquals(driver.language.toString(), driver.ask("leader", name(driver, "election")));
                 assertEquals("ok", driver.ask("ephemeral", path("files", driver, "own") + "?ephemeral=true"));
@@ -190,6 +192,7 @@ class ScenariosTest {
                 long trustedMs = LONG.toMillis() * 84 / 100 - 1_000;
                 assertTrue(Long.parseLong(driver.ask("remaining")) <= trustedMs);
             });
+            drivers.each(driver -> Language.LIBRARIES.forEach(each -> driver.awaitLine("follows " + each)));
             drivers.each(driver -> driver.askUntil("[go@10.0.0.7:8080]"::equals, "resolve", service(), "go"));
             drivers.each(driver -> {
                 assertEquals(0, driver.end());
@@ -199,6 +202,19 @@ class ScenariosTest {
                 assertFalse(isRegistered(driver));
             });
         }
+    }
+
+    private static void listAndDelete(Driver driver) throws Exception {
+        String directory = name(driver, "directory");
+        assertEquals("[]", driver.ask("list", directory));
+        String version = driver.ask("write", directory + "/a ü", "a");
+        String other = driver.ask("write", directory + "/b", "b");
+        assertEquals("[a ü,b]", driver.ask("list", directory));
+        assertEquals("error not-empty", driver.ask("delete", directory));
+        assertEquals("error generation-mismatch", driver.ask("delete", directory + "/a ü", other));
+        assertEquals("true", driver.ask("delete", directory + "/a ü", version));
+        assertEquals("false", driver.ask("delete", directory + "/a ü"));
+        assertEquals("[b]", driver.ask("list", directory));
     }
 
     @Test
@@ -272,22 +288,10 @@ class ScenariosTest {
 
     @Test
     @Tag("clients")
-    void aPausedProgramHearsOfItsLossAndComesBack() throws Exception {
+    void aRegistrationReplacesAnEntryThatIsGone() throws Exception {
         try (Drivers drivers = drivers(SHORT)) {
             drivers.each(driver -> {
-                leadAndRegister(driver);
-                lock(driver);
-                driver.program.signal("STOP");
-                until("its lock is free", () -> !exists(path("nodes", driver, "lock")));
-                until("it does not lead", () -> !exists(path("nodes", driver, "election")));
-                until("it is not registered", () -> !isRegistered(driver));
-                long led = newestToken(driver);
-                driver.program.signal("CONT");
-                driver.awaitLine("lost");
-                driver.awaitLine("stopped " + led);
-                awaitLeadingAfter(driver, led);
-                until("it is registered again", () -> isRegistered(driver));
-
+                assertEquals("ok", driver.ask("register", service(), driver.language.toString()));
                 await(operator.execute(Operation.delete("/v1/services/" + service() + "/" + driver.language)));
                 until("it replaces an entry that is gone", () -> isRegistered(driver));
             });
@@ -414,11 +418,16 @@ class ScenariosTest {
                     put(driver, "old");
                 }
                 watch(driver);
+                driver.ask("register", service(), "old-" + driver.language);
+                driver.send("follow", service());
+                driver.awaitLine("follows old-" + driver.language);
             });
             loseAllData(directory);
             cell.startAll();
             drivers.each(driver -> {
                 driver.awaitLine("seen -");
+                driver.askUntil("ok"::equals, "register", service(), "new-" + driver.language);
+                driver.awaitLine("follows new-" + driver.language);
                 put(driver, "new");
                 driver.awaitLine("seen new");
             });

@@ -3,10 +3,12 @@ package io.lockservice.client.languages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.ClientOptions;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
 import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Programs;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +37,8 @@ final class SecuredCell implements AutoCloseable {
     SecuredCell(Path directory) throws IOException, GeneralSecurityException {
         token = directory.resolve("app.token");
         certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(30));
-        certificates.add(List.of(Subject.replica(1, List.of("127.0.0.1")), Subject.client("app")));
+        certificates.add(
+                List.of(Subject.replica(1, List.of("127.0.0.1")), Subject.client("app"), Subject.client("observer")));
         String key = Base64.getEncoder().encodeToString(keys.getPublic().getEncoded());
         Files.writeString(
                 directory.resolve("login.pem"), "-----BEGIN PUBLIC KEY-----\n" + key + "\n-----END PUBLIC KEY-----\n");
@@ -53,6 +56,33 @@ final class SecuredCell implements AutoCloseable {
 
     String url() {
         return "https://" + cell.uri(1, "").getAuthority();
+    }
+
+    /** A client whose own certificate stays valid. */
+    ClientOptions observer() {
+        return ClientOptions.of(url())
+                .authority(certificates.authority())
+                .certificate(certificates.certificate("observer"), certificates.key("observer"));
+    }
+
+    /** Gives {@code app} a new certificate. Returns when the replica refuses the old one. */
+    void replaceCertificate() throws IOException, InterruptedException {
+        Path old = Files.writeString(
+                token.resolveSibling("old.pem"),
+                Files.readString(certificates.certificate("app")) + Files.readString(certificates.key("app")));
+        certificates.withdraw(List.of("app"));
+        certificates.add(List.of(Subject.client("app")));
+        List<String> probe = List.of(
+                "curl",
+                "-sf",
+                "--cacert",
+                certificates.authority().toString(),
+                "--cert",
+                old.toString(),
+                url() + "/v1/whoami");
+        for (Backoff backoff = new Backoff(); Programs.run(probe).status() == 0; ) {
+            backoff.pause();
+        }
     }
 
     Map<String, String> withCertificate() {

@@ -212,7 +212,7 @@ class SharedElectionTest {
 
     @Test
     void noTwoCandidatesLeadAtOnceAndNoOlderTokenWrites() throws Exception {
-        for (Language each : Language.values()) {
+        for (Language each : Language.LIBRARIES) {
             stand(each, each.sources());
         }
         long endNanos = System.nanoTime() + AT_LEAST.toNanos();
@@ -224,7 +224,7 @@ class SharedElectionTest {
             }
         } while (System.nanoTime() - endNanos < 0);
         // Only a leader that is cut off depends on its own clock alone, so that must happen to each.
-        for (; wereCutOff.size() < Language.values().length; faults++) {
+        for (; wereCutOff.size() < Language.LIBRARIES.size(); faults++) {
             inject(Fault.CUT_OFF_CANDIDATE);
         }
 

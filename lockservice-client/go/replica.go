@@ -1,0 +1,181 @@
+package lockservice
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptrace"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// More calls at a time wait for a connection, so that load causes no handshakes.
+const mostConnections = 16
+
+// Each kind of request has its own connections, so that a keep-alive never waits behind a call.
+const (
+	laneOfCalls = iota
+	laneOfKeepAlives
+	laneOfWaits
+	laneCount
+)
+
+// A replica has the connections to one address.
+type replica struct {
+	cell    *cell
+	index   int32
+	address string
+	lanes   atomic.Pointer[[laneCount]*http.Transport]
+	heard   atomic.Pointer[time.Time]
+}
+
+// An attempt is one request to one replica. The fields from response on are set when it has ended.
+type attempt struct {
+	replica *replica
+	started time.Time
+	cancel  context.CancelFunc
+	isSent  atomic.Bool
+	// progress is when the last part of the reply has come.
+	progress atomic.Pointer[time.Time]
+
+	// A refusal has both a response and an error.
+	response *Response
+	err      error
+}
+
+func stamp(moment *atomic.Pointer[time.Time]) {
+	now := time.Now()
+	moment.Store(&now)
+}
+
+func (r *replica) begin() {
+	var lanes [laneCount]*http.Transport
+	for lane := range lanes {
+		lanes[lane] = &http.Transport{
+			DialContext:         r.dial,
+			DialTLSContext:      r.dial,
+			DisableCompression:  true,
+			MaxIdleConnsPerHost: 2 * mostWaiting,
+			IdleConnTimeout:     30 * time.Second,
+		}
+		if lane != laneOfWaits {
+			lanes[lane].MaxConnsPerHost = mostConnections
+		}
+	}
+	r.lanes.Store(&lanes)
+	stamp(&r.heard)
+}
+
+// dial goes on when its request has ended, because the next one can use the connection.
+func (r *replica) dial(_ context.Context, network, address string) (net.Conn, error) {
+	dialer := &net.Dialer{Timeout: longer(r.cell.options.Timeout, r.cell.options.Lease)}
+	if !strings.HasPrefix(r.address, "https") {
+		return dialer.Dial(network, address)
+	}
+	// Each connection reads the files again, so that it has a renewed certificate.
+	config, err := r.cell.options.tls()
+	if err != nil {
+		return nil, err
+	}
+	return (&tls.Dialer{NetDialer: dialer, Config: config}).Dial(network, address)
+}
+
+// reconnectIfSilent is for a firewall that has dropped all connections. Those of a replica that is only busy stay.
+func (r *replica) reconnectIfSilent(limit time.Duration) {
+	if since(*r.heard.Load()) >= limit {
+		r.closeIdle()
+		r.begin()
+	}
+}
+
+func (r *replica) closeIdle() {
+	for _, each := range r.lanes.Load() {
+		each.CloseIdleConnections()
+	}
+}
+
+// send makes the attempt, with a request that it may change.
+func (a *attempt) send(request *http.Request, lane int) {
+	r, ctx := a.replica, request.Context()
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { a.isSent.Store(true) }}
+	request = request.WithContext(httptrace.WithClientTrace(ctx, trace))
+	request.URL.Scheme, request.URL.Host, _ = strings.Cut(r.address, "://")
+	request.Host = request.URL.Host
+	request.Body, _ = request.GetBody()
+	// With the canonical spelling, the transport would repeat a write by itself, and hide that it may have run.
+	if key, ok := request.Header["Idempotency-Key"]; ok {
+		delete(request.Header, "Idempotency-Key")
+		request.Header[strings.ToLower("Idempotency-Key")] = key
+	}
+	r.cell.own.name(request.Header)
+	// The file may be missing or empty while somebody replaces it.
+	if token, err := r.cell.options.token(); err == nil {
+		r.cell.lastToken.Store(&token)
+	}
+	if token := *r.cell.lastToken.Load(); token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	var body []byte
+	reply, err := r.lanes.Load()[lane].RoundTrip(request)
+	if err == nil {
+		defer reply.Body.Close()
+		body, err = io.ReadAll(io.TeeReader(reply.Body, a))
+	}
+	if a.err = err; err == nil {
+		a.answered(&Response{Status: reply.StatusCode, Header: reply.Header, Body: body})
+	} else if ctx.Err() == nil && a.isSent.Load() {
+		// The idle ones are probably broken too, and each would cost an attempt.
+		r.closeIdle()
+	}
+}
+
+// Write notes that a part of the reply has come.
+func (a *attempt) Write(part []byte) (int, error) {
+	stamp(&a.progress)
+	return len(part), nil
+}
+
+// answered takes the answer of another cell like none.
+func (a *attempt) answered(response *Response) {
+	r := a.replica
+	a.err = judge(response)
+	refusal, _ := a.err.(*Error)
+	if a.err != nil && refusal == nil {
+		return
+	}
+	stamp(&r.heard)
+	if response.Status == http.StatusUnauthorized {
+		// The certificate of the connections may have ended. A new one reads the renewed files.
+		r.closeIdle()
+	}
+	switch refusesID := refusal != nil && refusal.Code == "wrong-cell-id"; {
+	case r.cell.own.accepts(r.address, response, refusesID):
+		a.response = response
+	case refusesID:
+		a.isSent.Store(false)
+		a.err = fmt.Errorf("%s (%s)", refusal.Detail, refusal.Code)
+	default:
+		// An attempt from before the client knew an id has run there.
+		a.err = fmt.Errorf("the other cell %s has answered", response.Header.Get(cellIDHeader))
+	}
+}
+
+// judge returns a refusal as an *Error. A proxy may answer by itself, replace the body of an error, or pass on half of
+// a reply.
+func judge(r *Response) error {
+	isJSON := len(r.Body) > 0 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/json")
+	if r.Header.Get("Lockservice-Replica") != "" {
+		if r.Status < 400 && (!isJSON || json.Valid(r.Body)) {
+			return nil
+		}
+		if refusal := (&Error{Problem: r.Body}); r.Status >= 400 && r.JSON(refusal) == nil && refusal.Code != "" {
+			return refusal
+		}
+	}
+	return fmt.Errorf("status %d came from something else than a replica; check http or https", r.Status)
+}

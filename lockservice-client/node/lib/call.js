@@ -1,0 +1,205 @@
+'use strict';
+// One call, which outlasts the failure of replicas and runs only once. docs/using/http.md has the rules.
+
+const { randomUUID } = require('node:crypto');
+const { backoffMs, pause, stopwatch } = require('./clock.js');
+const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
+const { Attempt } = require('./replica.js');
+
+/** @typedef {import('./index.d.ts').Reply} Reply */
+/** @typedef {import('./replica.js').Replica} Replica */
+
+/** On a quick line, an attempt is late after this time. */
+const LATE_MS = 300;
+
+/** A replica that has not answered is asked again after this time, and counts as gone after three times as long. */
+const AGAIN_MS = 1_000;
+
+/** A body gets the time that it needs on a thin line. Copies would only slow it down. */
+const BYTES_A_MS = 20;
+
+/** The cell remembers an idempotency key for ten minutes. */
+const REPEATABLE_MS = 540_000;
+
+/** These refusals concern only one attempt. Another one without a reply may still have been executed. */
+const OF_ONE_ATTEMPT = /^(410|413|429|507)|not-found|cannot-roll-back|change-in-progress|quorum-at-risk|replica-/;
+
+/** An attempt that is late goes on beside the next, so a slow line only costs its own time. */
+class Call {
+    #cell;
+    #request;
+    #options;
+    #isWrite;
+    #mayBeDone;
+    /** How long an attempt may take even on a quick line. */
+    #holdMs;
+    #patienceMs;
+    #againMs;
+    /** These times count from the start. */
+    #nowMs = stopwatch();
+    #dueMs = 0;
+    #deadlineMs;
+    /** @type {Map<Replica, number>} */
+    #notBeforeMs = new Map();
+    #order;
+    /** @type {Set<Attempt>} */
+    #open = new Set();
+    /** @type {[Attempt, Reply | Error][]} */
+    #outcomes = [];
+    #woken = new AbortController();
+    #asks = true;
+    #failures = 0;
+    /** @type {Error | undefined} */
+    #last;
+    /** @type {Error | undefined} */
+    #refusal;
+
+    /**
+     * @param {import('./cell.js').Cell} cell @param {{method: string, path: string, headers: Record<string, string>, body: Buffer}} request
+     * @param {import('./cell.js').Options} options
+     */
+    constructor(cell, request, options) {
+        const { waitMs = 0, timeoutMs = cell.settings.timeoutMs, isPoll, isKeepAlive } = options;
+        this.#cell = cell;
+        this.#request = request;
+        this.#options = { ...options, waitMs, timeoutMs };
+        this.#isWrite = !['GET', 'HEAD'].includes(request.method) && !isKeepAlive;
+        this.#mayBeDone = this.#isWrite && 'idempotency-key' in request.headers;
+        if (this.#isWrite) request.headers['idempotency-key'] ??= randomUUID();
+        const usualMs = 2 * cell.roundTripMs;
+        this.#patienceMs = Math.min(Math.max(LATE_MS, usualMs), timeoutMs / 6);
+        this.#againMs = Math.max(Math.min(AGAIN_MS, timeoutMs / 6), Math.min(usualMs, timeoutMs / 2));
+        this.#holdMs = waitMs + Math.min(request.body.length / BYTES_A_MS, timeoutMs / 2);
+        const pollMs = isKeepAlive ? this.#patienceMs : this.#againMs;
+        this.#deadlineMs = Math.min(waitMs + (isPoll ? pollMs : timeoutMs), REPEATABLE_MS);
+        this.#order = cell.inOrder();
+    }
+
+    async run() {
+        const { signal, isBackground } = this.#options;
+        while (this.#nowMs() < this.#deadlineMs && (this.#asks || this.#open.size > 0) && !signal?.aborted) {
+            if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
+            const untilMs = this.#asks ? Math.min(this.#dueMs, this.#deadlineMs) : this.#deadlineMs;
+            await pause(untilMs - this.#nowMs(), [signal, this.#woken.signal], isBackground);
+            // After code that has blocked the event loop, timers run before the replies that have come meanwhile.
+            if (this.#outcomes.length === 0) await new Promise(setImmediate);
+            this.#woken = new AbortController();
+            for (const [attempt, outcome] of this.#outcomes.splice(0)) {
+                const result = this.#judge(attempt, outcome);
+                if (!result) continue;
+                this.#open.forEach((each) => each.withdraw());
+                if (result instanceof Error) throw result;
+                return result;
+            }
+        }
+        throw this.#failure();
+    }
+
+    #ask() {
+        const nowMs = this.#nowMs();
+        const { isKeepAlive, isUrgent, isPoll, timeoutMs } = this.#options;
+        for (const attempt of this.#open) {
+            if (attempt.sinceProgress() < this.#againMs) return void (this.#dueMs = nowMs + this.#patienceMs);
+            if (attempt.elapsed() >= this.#holdMs + 3 * this.#againMs) this.#cell.own.missed(attempt.replica.address);
+        }
+        // Any majority has a replica that serves, if the cell does.
+        const together = isKeepAlive && (isUrgent || this.#open.size > 0) ? (this.#order.length >> 1) + 1 : 1;
+        const chosen = this.#order.filter((each) => (this.#notBeforeMs.get(each) ?? 0) <= nowMs).slice(0, together);
+        if (chosen.length === 0) return void (this.#dueMs = Math.min(...this.#notBeforeMs.values()));
+        for (const each of chosen) {
+            this.#start(each);
+            this.#notBeforeMs.set(each, nowMs + this.#holdMs + this.#againMs);
+        }
+        this.#order = [...this.#order.filter((each) => !chosen.includes(each)), ...chosen];
+        this.#asks = !isPoll;
+        this.#dueMs = nowMs + this.#holdMs + this.#patienceMs;
+        if (this.#open.size > 1 && !isKeepAlive) this.#patienceMs = Math.min(2 * this.#patienceMs, timeoutMs / 6);
+    }
+
+    /** @param {Replica} replica */
+    #start(replica) {
+        const { waitMs, timeoutMs, isPoll, isKeepAlive } = this.#options;
+        const { body, ...what } = this.#request;
+        if (this.#notBeforeMs.has(replica)) replica.reconnectIfSilent(this.#againMs);
+        // A replica without a leader must say so before the call ends.
+        const leftMs = isPoll ? timeoutMs : Math.min(timeoutMs, this.#deadlineMs - this.#nowMs());
+        what.headers['lockservice-timeout-ms'] = String(Math.max(1, Math.min(60_000, Math.floor(leftMs * 0.75))));
+        const attempt = new Attempt(replica);
+        this.#open.add(attempt);
+        const end = (/** @type {Reply | Error} */ outcome) => {
+            this.#outcomes.push([attempt, outcome]);
+            this.#woken.abort(attempt);
+        };
+        const lane = waitMs > 0 ? 'waits' : isKeepAlive ? 'keepAlives' : 'calls';
+        replica
+            .send(attempt, lane, what, body, Math.min(timeoutMs + waitMs, REPEATABLE_MS) + 1_000)
+            .then(end, (cause) => {
+                end(new Error(`${replica.address.origin}: ${cause.message || cause.code}`, { cause }));
+            });
+    }
+
+    /** Returns the cell's answer or refusal. After any other outcome, it plans the next attempt. @param {Attempt} attempt @param {Reply | Error} outcome */
+    #judge(attempt, outcome) {
+        this.#open.delete(attempt);
+        if (outcome instanceof Error) {
+            this.#last = outcome;
+            this.#mayBeDone ||= this.#isWrite && attempt.isSent;
+            return this.#retry(attempt.replica, 0, attempt.isRejected);
+        }
+        const { status, headers, json } = outcome;
+        const refusal = status >= 400 ? new LockServiceError(json.code, json.detail, { problem: json }) : undefined;
+        this.#last = refusal;
+        if (status === 401) {
+            this.#mayBeDone ||= this.#isWrite && 'lockservice-outcome' in headers;
+            return this.#retry(attempt.replica, 0, true);
+        } else if (hasCode(refusal, 'overloaded', 'rate-limited')) {
+            return this.#retry(attempt.replica, 1_000 * Number(headers['retry-after'] ?? 0));
+        } else if (status >= 500 && status !== 507) {
+            this.#mayBeDone ||= this.#isWrite;
+            return this.#retry(attempt.replica, 0);
+        }
+        this.#cell.served(attempt.replica, this.#nowMs(), attempt.elapsed() - this.#options.waitMs);
+        if (!refusal || !this.#isWrite || !OF_ONE_ATTEMPT.test(`${status} ${refusal.code}`)) return refusal ?? outcome;
+        this.#refusal = refusal;
+        return this.#stop();
+    }
+
+    /** The open attempts get a moment more, because they may settle the outcome. @returns {undefined} */
+    #stop() {
+        this.#asks = false;
+        this.#deadlineMs = Math.min(this.#deadlineMs, this.#nowMs() + this.#againMs);
+    }
+
+    /** @param {Replica} failed @param {number} pauseMs @returns {undefined} */
+    #retry(failed, pauseMs, isRejected = false) {
+        this.#cell.failed(failed);
+        this.#notBeforeMs.delete(failed);
+        const rounds = ++this.#failures - this.#order.length;
+        if (rounds >= 0) {
+            // Credentials that have worked may be renewed in a moment. Others are wrong.
+            if (isRejected && !this.#cell.wasAccepted) this.#stop();
+            pauseMs = Math.max(pauseMs, this.#cell.own.pauseMs(backoffMs(rounds)));
+        }
+        const leftMs = this.#deadlineMs - this.#nowMs();
+        const { isKeepAlive, timeoutMs } = this.#options;
+        this.#dueMs = this.#nowMs() + Math.min(pauseMs, isKeepAlive ? timeoutMs / 24 : leftMs / 2);
+        this.#asks &&= leftMs >= 50;
+    }
+
+    #failure() {
+        const { signal } = this.#options;
+        const mayBeDone = this.#mayBeDone || (this.#isWrite && [...this.#open].some((each) => each.isSent));
+        this.#open.forEach((each) => each.withdraw(this.#isWrite));
+        const last =
+            this.#refusal ?? this.#last ?? new Error(`no replica has answered within ${Math.round(this.#nowMs())} ms`);
+        if (mayBeDone)
+            return new OutcomeUnknownError(
+                this.#request.headers['idempotency-key'],
+                signal?.aborted ? signal.reason : last,
+            );
+        if (signal?.aborted) return signal.reason;
+        return last === this.#refusal || hasCode(last, 'unauthenticated') ? last : unavailable(last);
+    }
+}
+
+module.exports = { Call };

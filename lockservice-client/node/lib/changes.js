@@ -1,0 +1,53 @@
+'use strict';
+// Watches of files and of services.
+
+const { isDeepStrictEqual } = require('node:util');
+const { anyOf, backoffMs, pause } = require('./clock.js');
+
+/** A watch notices a replica that hangs soon after this time. */
+const POLL_MS = 5_000;
+
+/**
+ * Polls `path` until one of the signals aborts. Yields what `read` makes of its first page and of each page that tells of a change.
+ * @template T @param {import('./cell.js').Cell} cell @param {{name: string, path: string}} what @param {(AbortSignal | undefined)[]} ends
+ * @param {(page: import('./index.d.ts').Reply, signal: AbortSignal) => Promise<T> | T} read
+ */
+async function* changes(cell, { name, path }, ends, read) {
+    const { signal, unlink } = anyOf(...ends);
+    const headers = { accept: 'application/json' };
+    let seen;
+    try {
+        for (let query = '', data, failures = 0; !signal.aborted;) {
+            /** @type {T[]} */
+            let current = [];
+            try {
+                const timing = query ? { waitMs: POLL_MS, isPoll: true } : {};
+                const page = await cell.request('GET', path + query, { headers, signal, ...timing });
+                if (query && page.headers['lockservice-data'] !== data) {
+                    // The cell may have been created again, with new revisions.
+                    query = '';
+                    continue;
+                }
+                if (query) failures = 0;
+                if (!query || page.json.events?.length !== 0) current = [await read(page, signal)];
+                query = `&since=${page.json.revision}&waitMs=${POLL_MS}`;
+                data = page.headers['lockservice-data'];
+            } catch (error) {
+                if (signal.aborted) return;
+                if (!query && !(seen && cell.isTemporary(error))) throw error;
+                if (!query || failures > 0) cell.settings.log(`the watch of ${name} begins again: ${error}`);
+                query = '';
+                await pause(backoffMs(++failures), [signal]);
+            }
+            // The program may change what it gets, for example sort it.
+            const copy = structuredClone(current);
+            if (current.length === 0 || isDeepStrictEqual(copy, seen)) continue;
+            seen = copy;
+            yield current[0];
+        }
+    } finally {
+        unlink();
+    }
+}
+
+module.exports = { changes };
