@@ -39,6 +39,11 @@ public final class Checked {
         }
     }
 
+    /** The same check, which also lets the root of any cell pass. Only the cell can tell whether that is its own. */
+    public static void nodeOrRoot(String what, String name) {
+        nodeName(what, name.replaceFirst("^/ls/[^/]+$", "/ls/local"));
+    }
+
     /**
      * Checks a text that the cell stores, and returns it.
      *

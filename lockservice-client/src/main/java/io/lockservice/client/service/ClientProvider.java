@@ -20,6 +20,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Creates the client for {@link LockService#connect}.
@@ -46,21 +47,21 @@ public final class ClientProvider implements Provider {
         SessionOptions sessions = value.apply(Setting.LEASE)
                 .map(lease -> named.withLeaseMs(ms(lease)))
                 .orElse(named);
-        return new BlockingService(connectElsewhere(given), sessions, true);
+        return new BlockingService(connectElsewhere(() -> options(given, value)), sessions, true);
     }
 
     /**
      * Netty leaves thread-local values on the thread that starts it, and a listener in the JDK's flight recorder. In a server that deploys
      * applications again, either would keep the classes of a closed client for ever.
      */
-    private static LockServiceClient connectElsewhere(Map<Setting, String> given) {
+    private static LockServiceClient connectElsewhere(Supplier<ClientOptions> options) {
         if (Shading.isOn()) {
             // Shading changes this name, so the host's Netty does not see it.
             System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         }
         try {
             return CompletableFuture.supplyAsync(
-                            () -> LockServiceClient.connect(options(given)),
+                            () -> LockServiceClient.connect(options.get()),
                             task -> new Thread(task, "lockservice-connect").start())
                     .join();
         } catch (CompletionException e) {
@@ -70,7 +71,7 @@ public final class ClientProvider implements Provider {
 
     /** The options that {@code LockService.connect()} takes from system properties and variables. */
     public static ClientOptions defaultOptions() {
-        return options(Map.of());
+        return options(Map.of(), values(Map.of()));
     }
 
     /** A blank value counts as not set. */
@@ -98,8 +99,7 @@ public final class ClientProvider implements Provider {
         return all;
     }
 
-    private static ClientOptions options(Map<Setting, String> given) {
-        Function<Setting, Optional<String>> value = values(given);
+    private static ClientOptions options(Map<Setting, String> given, Function<Setting, Optional<String>> value) {
         // Empty URLs in the program are a mistake, and must not lead to a cell on this machine.
         String urls = given.getOrDefault(Setting.URLS, value.apply(Setting.URLS).orElse(AccessDefaults.URLS));
         ClientOptions options = ClientOptions.of(AccessDefaults.split(urls).toArray(String[]::new));

@@ -59,8 +59,7 @@ record Files(Calls calls, SessionKeeper sessions) {
     }
 
     Pending<List<String>> list(String directory) {
-        // The root of a cell is the only name that needs the cell's own to be checked.
-        checked(directory.replaceFirst("^/ls/[^/]+$", "/ls/local"));
+        Checked.nodeOrRoot("a file", directory);
         Pending<List<Stat>> children =
                 Pages.all(client()::call, NodeApi.listChildren(directory), NodeApi.Children::children);
         return orIfMissing(

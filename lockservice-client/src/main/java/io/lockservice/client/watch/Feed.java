@@ -103,7 +103,7 @@ final class Feed {
             WatchOptions options,
             Listeners<? extends OutageListener> listeners,
             Function<Batch, Future<Void>> sink) {
-        Checked.nodeName("a watch", name.replaceFirst("^/ls/[^/]+$", "/ls/local"));
+        Checked.nodeOrRoot("a watch", name);
         this.client = client;
         this.loop = client.loop();
         this.name = name;
