@@ -163,8 +163,14 @@ public interface LockService extends AutoCloseable {
     AsyncLockService async();
 
     /**
-     * Stops the work of leaders, and then ends all locks, registrations and watches. Close your other locks first: they count as lost,
-     * and their holders get only a second to stop. Waits up to 10 s, but not on an event loop, in a listener or in a leader's work. Later calls fail with the code {@code closed}.
+     * Tells holders and leaders that their locks are lost, waits for them, and then ends all locks, registrations and watches. Later calls
+     * fail with the code {@code closed}.
+     *
+     * <p>Work has the client's timeout to close its {@link Hold}, and the lease is renewed meanwhile. A hold has only a second if it came
+     * from {@link #async()}, or if the thread that took it has ended. If a hold is still open then, nothing is released, and the lease runs
+     * out. The locks of the calling thread need no wait.
+     *
+     * <p>This call waits up to 10 s, but not on an event loop, in a listener or in a leader's work.
      */
     @Override
     void close();

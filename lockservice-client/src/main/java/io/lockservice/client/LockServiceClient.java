@@ -7,6 +7,7 @@ import io.lockservice.client.engine.Attempts;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.Closing;
+import io.lockservice.client.internal.RefusedFences;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.internal.log.PlainLog;
@@ -84,6 +85,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final int mostWaits;
     private final Supplier<String> host;
     private final Closing closing;
+    private final RefusedFences refusedFences = new RefusedFences();
     private final @Nullable Vertx own;
     private final @Nullable ThreadLoop ownThread;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
@@ -224,7 +226,7 @@ public final class LockServiceClient implements AutoCloseable {
         Future<Response> done = loop.call(() -> {
             Attempts attempts = failover.start(operation, interim);
             begun.set(attempts);
-            return attempts.future().map(Failover.Answered::response);
+            return refusedFences.watch(operation, attempts.future().map(Failover.Answered::response));
         });
         return new Pending<>(
                 done,
@@ -298,6 +300,15 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
+     * For locks, which tell of a loss that the program has not seen.
+     *
+     * @hidden
+     */
+    public RefusedFences refusedFences() {
+        return refusedFences;
+    }
+
+    /**
      * The members that this client has reached without being configured with them. Thread-safe.
      *
      * @hidden
@@ -333,7 +344,8 @@ public final class LockServiceClient implements AutoCloseable {
 
     /**
      * Closes this client: first stops elections and other recipes, then closes all sessions, which releases their locks at
-     * once, and then the connections. Every future of this client that is still open then fails.
+     * once, and then the connections. Every future of this client that is still open then fails. A leader, or another thread that holds
+     * a {@code ThreadLock}, is told and gets time to stop. If it does not, its session is left to expire.
      *
      * @return completes when everything is closed
      */
@@ -360,6 +372,7 @@ public final class LockServiceClient implements AutoCloseable {
         if (first != null) {
             return first.future();
         }
+        closing.clientIsClosedBy(Thread.currentThread());
         // Not the promise itself: with Vert.x 4 this class would not load, and could not say why.
         loop.execute(() -> closedInOrder().onComplete(mine::handle));
         return mine.future();
@@ -379,12 +392,18 @@ public final class LockServiceClient implements AutoCloseable {
     private Future<Void> closedInOrder() {
         return Future.succeededFuture().compose(begun -> {
             closed = true;
-            long leftMs =
-                    sessions.stream().mapToLong(Session::remainingMs).max().orElse(0);
-            sessions.forEach(Session::stopRenewal);
             Future<?> first = Future.join(List.copyOf(closers).stream()
                     .map(closer -> UserCode.future(closer::get))
                     .toList());
+            long leftMs = 0;
+            for (Session session : sessions) {
+                if (session.hasWork()) {
+                    leftMs = Math.max(leftMs, settings.operationTimeoutMs());
+                } else {
+                    session.stopRenewal();
+                }
+                leftMs = Math.max(leftMs, session.remainingMs());
+            }
             // The program's own code may take long to stop, or never stop. Wait for it no longer than the leases last:
             // after that, its locks are free anyway.
             Future<Void> sessionsClosed = loop.within(leftMs, first).transform(ignored -> closeSessions());

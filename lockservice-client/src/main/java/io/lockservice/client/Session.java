@@ -14,6 +14,8 @@ import io.lockservice.client.time.Lease;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -71,6 +73,16 @@ public final class Session {
     private Loop.@Nullable Timer stateTimer;
     private long stateTimerNanos;
     private volatile @Nullable Long lingersUntilNanos;
+    private volatile boolean isClosedHere;
+    private volatile boolean hasListenerOfProgram;
+
+    /** When {@link #isSafe} last returned false, by {@link Loop#nanoTime}. */
+    private volatile @Nullable Long toldUnsafeNanos;
+
+    /** Work that may still use what the session holds. */
+    private final List<Future<?>> works = new ArrayList<>(0);
+
+    private boolean isRenewed = true;
 
     Session(
             LockServiceClient client,
@@ -157,7 +169,21 @@ public final class Session {
 
     /** Whether the session's locks are certainly held at this moment. */
     public boolean isSafe() {
-        return state() == State.SAFE;
+        boolean isSafe = state() == State.SAFE;
+        if (!isSafe) {
+            toldUnsafeNanos = loop.nanoTime();
+        }
+        return isSafe;
+    }
+
+    /**
+     * Whether the program knows that it may have lost what it has held since {@code sinceNanos}, or has closed the session itself.
+     *
+     * @hidden
+     */
+    public boolean isLossKnown(long sinceNanos) {
+        Long toldNanos = toldUnsafeNanos;
+        return isClosedHere || hasListenerOfProgram || (toldNanos != null && toldNanos - sinceNanos >= 0);
     }
 
     /** How long {@link #isSafe()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
@@ -172,6 +198,16 @@ public final class Session {
 
     /** Adds a listener. If the session has already ended, only {@link SessionListener#expired} is called, at once. */
     public void addListener(SessionListener listener) {
+        hasListenerOfProgram = true;
+        addOwnListener(listener);
+    }
+
+    /**
+     * The same for the client's own listeners, which tell the program nothing.
+     *
+     * @hidden
+     */
+    public void addOwnListener(SessionListener listener) {
         loop.execute(() -> {
             if (told != State.EXPIRED) {
                 listeners.add(listener);
@@ -204,7 +240,7 @@ public final class Session {
                 // The session has ended by the clock, but no timer has noticed that yet.
                 look();
             }
-            return reason != null ? Future.failedFuture(reason) : call.start();
+            return client.refusedFences().watch(operation, reason != null ? Future.failedFuture(reason) : call.start());
         });
         return new Pending<>(done, () -> loop.execute(call::cancel));
     }
@@ -256,9 +292,10 @@ public final class Session {
                     new SessionExpiredException(SessionExpiredException.CLOSED, "this program closed session " + id);
             Promise<Void> done = Promise.promise();
             closed = done.future();
+            isClosedHere = true;
             isOverFor(why);
             client.awaitAtClose(closed);
-            Future<Void> ended = endInTheCell();
+            Future<Void> ended = hasWork() ? runOut() : endInTheCell();
             // The request to the cell comes first, because a listener may hang or end the process.
             loop.within(CLOSING_MS, ended).onComplete(ignored -> {
                 tellEnd(why);
@@ -266,6 +303,40 @@ public final class Session {
             });
         }
         return closed;
+    }
+
+    /**
+     * Until {@code work} is complete, closing this session releases nothing: the lease runs out instead. A client that closes renews the
+     * lease meanwhile, up to its operation timeout. Thread-safe.
+     *
+     * @hidden
+     */
+    public void protect(Future<?> work) {
+        loop.execute(() -> {
+            works.removeIf(Future::isComplete);
+            works.add(work);
+        });
+    }
+
+    /**
+     * Closing this session releases nothing from now on, because work that does not end may use it. Thread-safe.
+     *
+     * @hidden
+     */
+    public void leaveToExpire() {
+        protect(Promise.promise().future());
+    }
+
+    boolean hasWork() {
+        return works.stream().anyMatch(work -> !work.isComplete());
+    }
+
+    private Future<Void> runOut() {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "work under a lock of session " + clientName
+                        + " has not ended, so the lock is not released; it is free when the lease has run out");
+        return Future.succeededFuture();
     }
 
     private Future<Void> endInTheCell() {
@@ -298,7 +369,19 @@ public final class Session {
      * close the session: the session must not live on if that takes long.
      */
     public void stopRenewal() {
-        loop.execute(keepAlives::stop);
+        loop.execute(() -> {
+            isRenewed = false;
+            keepAlives.stop();
+        });
+    }
+
+    /**
+     * Whether {@link #stopRenewal} was not called. On the loop.
+     *
+     * @hidden
+     */
+    public boolean isRenewed() {
+        return isRenewed;
     }
 
     /** The instance of a recipe that belongs to this session, created by {@code make} at the first call. Thread-safe. */

@@ -41,7 +41,7 @@ public final class Membership {
     }
 
     Membership watched() {
-        session.addListener(watcher);
+        session.addOwnListener(watcher);
         return this;
     }
 
@@ -65,7 +65,7 @@ public final class Membership {
      * other members can see this one disappear, and true again if the session turns out to be alive.
      */
     public boolean isMember() {
-        return !ended && session.isSafe();
+        return !ended && session.state() == Session.State.SAFE;
     }
 
     /**

@@ -125,7 +125,7 @@ public final class Waiting<T> {
         client.addCloser(closer);
         future = loop.call(() -> {
             if (session != null) {
-                session.addListener(sessionEnd);
+                session.addOwnListener(sessionEnd);
             }
             look();
             return promise.future();

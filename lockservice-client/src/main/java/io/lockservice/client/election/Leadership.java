@@ -68,6 +68,15 @@ public final class Leadership {
         over = true;
     }
 
+    /**
+     * Closing the election does not hand over from now on, because the leader's work does not end. The lease runs out instead.
+     *
+     * @hidden
+     */
+    public void leaveToExpire() {
+        lock.session().leaveToExpire();
+    }
+
     HeldLock lock() {
         return lock;
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What every {@code close()} of the client does: it waits up to 10 s for the end. If the caller must not wait, the JVM waits instead.
@@ -29,6 +30,7 @@ public final class Closing {
 
     private final WatchedLoop loop;
     private final Executor keeper;
+    private volatile @Nullable Thread closerOfClient;
 
     /** Closes on a loop of the program's own Vert.x. */
     public Closing(WatchedLoop loop) {
@@ -52,6 +54,21 @@ public final class Closing {
         Thread made = new Thread(waits, "lockservice-closing");
         made.setDaemon(false);
         return made;
+    }
+
+    /** Notes the thread that has begun to close the client. */
+    public void clientIsClosedBy(Thread thread) {
+        closerOfClient = thread;
+    }
+
+    /** The thread that has begun to close the client; null if none has. */
+    public @Nullable Thread closerOfClient() {
+        return closerOfClient;
+    }
+
+    /** Whether the holder of a lock waits for the close itself, in that call or in {@link System#exit}. Its work does not run then. */
+    public static boolean waitsForClose(Thread holder, @Nullable Thread closer) {
+        return holder.equals(closer) || UserCode.isExiting(holder);
     }
 
     /** Keeps the JVM from ending by itself until {@code end} is complete, but for 10 s at most. Returns at once. */

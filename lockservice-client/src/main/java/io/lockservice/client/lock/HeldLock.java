@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Send {@link #token()} with every write to what the lock protects, and let that resource refuse tokens smaller than the
  * largest it has seen. {@link #isHeld()} can be true just before the process is paused, and the lock lost after the pause: then
  * only the token protects the resource.
+ *
+ * <p>If the program never looks at a loss, {@link #close()} throws.
  */
 public final class HeldLock implements AutoCloseable {
     private final SessionGrant grant;
@@ -23,6 +25,11 @@ public final class HeldLock implements AutoCloseable {
     private final Loss loss;
     private final long sinceNanos;
     private volatile boolean ended;
+
+    /** Whether the program has released this hold, was told that it is not held, or has a listener for its loss. */
+    private volatile boolean isAttended;
+
+    private volatile @Nullable LockServiceException lostFor;
 
     /** Whether a transaction that releases this hold is on its way. The cell may have given the lock to somebody else already. */
     private volatile boolean isInDoubt;
@@ -72,7 +79,19 @@ public final class HeldLock implements AutoCloseable {
      * as the lease runs out here, which is before it ends in the cell; true again if the session turns out to be safe.
      */
     public boolean isHeld() {
-        return !isInDoubt && !ended && session.isSafe();
+        return told(holds());
+    }
+
+    private boolean holds() {
+        return !isInDoubt && !ended && session.state() == Session.State.SAFE;
+    }
+
+    /** Notes an answer to the program about whether it holds the lock. */
+    private boolean told(boolean isHeld) {
+        if (!isHeld) {
+            isAttended = true;
+        }
+        return isHeld;
     }
 
     /**
@@ -80,17 +99,23 @@ public final class HeldLock implements AutoCloseable {
      * enough.
      */
     public boolean isOver() {
+        return !told(!hasEnded());
+    }
+
+    boolean hasEnded() {
         return ended || session.state() == Session.State.EXPIRED;
     }
 
     /** How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
     public long remainingMs() {
-        return isInDoubt || ended ? 0 : session.remainingMs();
+        long remainingMs = isInDoubt || ended ? 0 : session.remainingMs();
+        told(remainingMs > 0);
+        return remainingMs;
     }
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return grant.check(session.client()::call);
+        return grant.check(session.client()::call).map(this::told);
     }
 
     /**
@@ -102,14 +127,15 @@ public final class HeldLock implements AutoCloseable {
      */
     public Future<Boolean> settled() {
         return session.client().loop().call(() -> {
-            if (ended || session.isSafe()) {
-                return Future.succeededFuture(!loss.isSo());
+            if (ended || session.state() == Session.State.SAFE) {
+                return Future.succeededFuture(told(!loss.isSo()));
             }
             return grant.check(session::call)
                     .map(valid -> valid || (isObserved && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)
-                            : Future.failedFuture(failure));
+                            : Future.failedFuture(failure))
+                    .map(this::told);
         });
     }
 
@@ -118,6 +144,12 @@ public final class HeldLock implements AutoCloseable {
      * already. The listener must not block.
      */
     public void onLost(Consumer<LockServiceException> listener) {
+        isAttended = true;
+        tellOfLoss(listener);
+    }
+
+    /** The same for the client's own listeners, which tell the program nothing. */
+    void tellOfLoss(Consumer<LockServiceException> listener) {
         loss.tell(listener);
     }
 
@@ -130,6 +162,7 @@ public final class HeldLock implements AutoCloseable {
      *     the release is then retried for as long as the session lives
      */
     public Future<Void> release() {
+        isAttended = true;
         ended = true;
         return session.client().loop().call(() -> released(GivingBack::inTime));
     }
@@ -140,6 +173,7 @@ public final class HeldLock implements AutoCloseable {
      * @hidden
      */
     public Future<Void> releaseAtLast() {
+        isAttended = true;
         ended = true;
         return session.client().loop().call(() -> released(GivingBack::done));
     }
@@ -161,6 +195,7 @@ public final class HeldLock implements AutoCloseable {
      * loss. Does nothing if the lock was released or lost before.
      */
     public void giveUp() {
+        isAttended = true;
         session.client().loop().execute(() -> {
             if (!isOver()) {
                 release();
@@ -172,23 +207,75 @@ public final class HeldLock implements AutoCloseable {
         });
     }
 
-    /** Calls {@link #release} and waits up to 10 s for it, but not on an event loop. */
+    /**
+     * Ends this hold for the program as a loss does, because its client closes. The cell keeps the lock, so that the work can stop. On the loop.
+     *
+     * @hidden
+     */
+    public void revoke() {
+        if (!hasEnded()) {
+            ended = true;
+            loss.happened(new LockServiceException("lock-lost", name() + " is given up, because its client closes"));
+            loss.tellAll();
+        }
+    }
+
+    /**
+     * Calls {@link #release} and waits up to 10 s for it, but not on an event loop.
+     *
+     * @throws LockServiceException with the code {@code lock-lost} if the lock was lost or its lease has run out, and the program has not
+     *     looked: neither this object nor {@link Session#isSafe} has told it so, it has no listener here or at the session, and no call
+     *     of this client was refused for the {@link #sequencer}. A release, or the closing of the session or client, is no loss
+     */
     @Override
     public void close() {
+        LockServiceException unseen = isWatched() ? null : lossSoFar();
+        if (unseen != null) {
+            // The cell may be away, so a wait would only delay the news.
+            release();
+            throw unseen;
+        }
+        isAttended = true;
         ended = true;
         session.client().closing().close("the lock of " + name(), () -> released(GivingBack::done));
     }
 
+    /** Whether the program knows of a loss, if there is one. */
+    boolean isWatched() {
+        return isAttended
+                || session.isLossKnown(sinceNanos)
+                || session.client().refusedFences().contains(sequencer());
+    }
+
+    /** The error for work that has run until now; null if the lock is certainly held, or the program is releasing it. */
+    @Nullable
+    LockServiceException lossSoFar() {
+        boolean isFine = ended || isInDoubt || session.state() == Session.State.SAFE;
+        // Read last, because a loss sets it before it ends the hold.
+        LockServiceException reason = lostFor;
+        if (reason == null && isFine) {
+            return null;
+        }
+        return new LockServiceException(
+                "lock-lost",
+                name() + " was lost while this program used it: "
+                        + (reason == null ? "its lease has run out" : reason.detail()));
+    }
+
     @Override
     public String toString() {
-        return name() + " (" + mode().label() + ", token " + token() + (isHeld() ? ", held)" : ", not held)");
+        return name() + " (" + mode().label() + ", token " + token() + (holds() ? ", held)" : ", not held)");
     }
 
     /** The grant is lost. The listeners are not called before {@link #tellLoss}, and not if this hold was released. */
     void lost(LockServiceException reason) {
         if (!ended) {
+            lostFor = reason;
             ended = true;
             loss.happened(reason);
+            observeEnd(true);
+        } else if (loss.isSo() && !isObserved) {
+            // It was revoked.
             observeEnd(true);
         }
     }
@@ -198,7 +285,7 @@ public final class HeldLock implements AutoCloseable {
     }
 
     boolean mayBeReleased() {
-        return !isOver() && !isInDoubt;
+        return !hasEnded() && !isInDoubt;
     }
 
     /** A transaction that releases this hold is about to be sent. Returns whether it needs a step in the cell for that. */

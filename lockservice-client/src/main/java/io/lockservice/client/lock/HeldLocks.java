@@ -1,8 +1,10 @@
 package io.lockservice.client.lock;
 
+import io.lockservice.client.LockServiceException;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Locks that were acquired together. Each can be released, or lost, on its own. Thread-safe. */
 public final class HeldLocks implements AutoCloseable {
@@ -43,10 +45,18 @@ public final class HeldLocks implements AutoCloseable {
                 .mapEmpty();
     }
 
-    /** Calls {@link #release} and waits up to 10 s for it, but not on an event loop. */
+    /**
+     * Calls {@link #release} and waits up to 10 s for it, but not on an event loop.
+     *
+     * @throws LockServiceException with the code {@code lock-lost}, as {@link HeldLock#close} does
+     */
     @Override
     public void close() {
+        Optional<LockServiceException> unseen = unseenLoss();
         release();
+        if (unseen.isPresent()) {
+            throw unseen.get();
+        }
         locks.session()
                 .client()
                 .closing()
@@ -56,6 +66,15 @@ public final class HeldLocks implements AutoCloseable {
                                         .map(HeldLock::releaseAtLast)
                                         .toList())
                                 .mapEmpty());
+    }
+
+    /** A program that has seen one of these locks lost has stopped its work under all of them. */
+    private Optional<LockServiceException> unseenLoss() {
+        List<HeldLock> lost =
+                all().stream().filter(lock -> lock.lossSoFar() != null).toList();
+        return lost.stream().anyMatch(HeldLock::isWatched)
+                ? Optional.empty()
+                : lost.stream().findFirst().map(HeldLock::lossSoFar);
     }
 
     @Override

@@ -45,7 +45,7 @@ final class LocalQueue {
         boolean isReader = shares(ahead, request);
         boolean isAgain = ahead.isOf(request.options().actor());
         SessionGrant grant = ahead.grant();
-        if (isAgain && isReader && grant != null && grant.admitsReaders() && session.isSafe()) {
+        if (isAgain && isReader && grant != null && grant.admitsReaders() && session.state() == Session.State.SAFE) {
             // A waiting writer waits for this actor anyway.
             request.share(grant);
         } else if (request.isTry() && !mayComeAtOnce(ahead, request)) {
@@ -94,7 +94,8 @@ final class LocalQueue {
                     ? isFreeForReaders(lock, readers)
                     : failure != null && Problems.isCode(failure, ProblemCode.PERMISSION_DENIED);
             SessionGrant grant = ahead.grant();
-            boolean isShared = isFree && grant != null && grant.admitsReaders() && session.isSafe();
+            boolean isShared =
+                    isFree && grant != null && grant.admitsReaders() && session.state() == Session.State.SAFE;
             for (QueueEntry reader : readers) {
                 if (isShared && grant != null && grant.admitsReaders() && waiting.remove(reader)) {
                     reader.share(grant);

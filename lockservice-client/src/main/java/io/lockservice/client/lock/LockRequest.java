@@ -129,7 +129,7 @@ public final class LockRequest extends PendingLock {
     private void start() {
         String trace = loop.traceparent();
         put = trace == null ? put : put.header(TraceId.HEADER, trace);
-        session.addListener(watcher);
+        session.addOwnListener(watcher);
         if (state == State.IN_LINE) {
             locks.queues().enter(name, entry);
         }
@@ -228,7 +228,7 @@ public final class LockRequest extends PendingLock {
     /** The lease may have run out while the answer was in flight. Then the cell has to confirm the session first. */
     private void deliverIfSafe() {
         SessionGrant own = grant;
-        if (state == State.UNCONFIRMED && own != null && session.isSafe()) {
+        if (state == State.UNCONFIRMED && own != null && session.state() == Session.State.SAFE) {
             share(own);
             own.watch(mayBeLost);
             locks.queues().granted(name);

@@ -130,7 +130,7 @@ final class LockTransaction {
         if (state == State.ENDED) {
             return;
         }
-        session.addListener(watcher);
+        session.addOwnListener(watcher);
         for (Claim claim : claims.values()) {
             if (state == State.IN_LINE) {
                 locks.queues().enter(claim.name, claim);
@@ -211,7 +211,7 @@ final class LockTransaction {
             claims.values().forEach(claim -> claim.mayBeGranted = claim.isHead);
             retireKey(key).onComplete(ignored -> settled.complete());
             // If the session has ended, the listeners of these locks still have to learn of the loss.
-            releases.stream().filter(lock -> !lock.isOver()).forEach(HeldLock::release);
+            releases.stream().filter(lock -> !lock.hasEnded()).forEach(HeldLock::release);
             fail(failure);
         }
     }
@@ -289,11 +289,12 @@ final class LockTransaction {
             return;
         }
         List<Step<?>> steps = transaction.steps(result.succeeded());
-        if (!session.isSafe() && steps.stream().anyMatch(step -> step.committer() instanceof LockSteps.Acquire)) {
+        if (session.state() != Session.State.SAFE
+                && steps.stream().anyMatch(step -> step.committer() instanceof LockSteps.Acquire)) {
             if (session.state() == Session.State.EXPIRED) {
                 // The listener may have been called before the answer came.
                 session.removeListener(watcher);
-                session.addListener(watcher);
+                session.addOwnListener(watcher);
             }
             return;
         }

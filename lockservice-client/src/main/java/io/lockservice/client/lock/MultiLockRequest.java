@@ -73,7 +73,7 @@ final class MultiLockRequest {
     }
 
     private void got(HeldLock lock) {
-        lock.onLost(this::fail);
+        lock.tellOfLoss(this::fail);
         held.put(lock.name(), lock);
         next();
     }

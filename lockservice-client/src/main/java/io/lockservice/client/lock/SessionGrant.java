@@ -65,7 +65,7 @@ final class SessionGrant {
     /** Starts watching for a loss. {@code mayBeLost} is true if an earlier event may have been about this grant. */
     void watch(boolean mayBeLost) {
         if (!isOver) {
-            session.addListener(watcher);
+            session.addOwnListener(watcher);
         }
         if (mayBeLost) {
             checkAtLast(0);

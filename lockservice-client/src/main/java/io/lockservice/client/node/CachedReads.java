@@ -185,7 +185,7 @@ final class CachedReads {
             boolean isKept = cache != null
                     && isCacheable
                     && !isOvertaken
-                    && session.isSafe()
+                    && session.state() == Session.State.SAFE
                     && !isBeingChanged.apply(key.name());
             if (isKept && cache != null) {
                 cache.keep(key.name(), seen);

@@ -369,7 +369,7 @@ public final class Handle {
 
         Future<HeldLock> start() {
             Duration wait = lock.waitTime();
-            if (wait != null && !session.isSafe()) {
+            if (wait != null && session.state() != Session.State.SAFE) {
                 deadline = loop.after(wait.toMillis(), this::timeIsOver);
             }
             look();

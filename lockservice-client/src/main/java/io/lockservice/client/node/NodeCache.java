@@ -64,7 +64,7 @@ final class NodeCache {
     Seen hit(String path, Seen.Part part) {
         // Check the lease before the lookup too. Otherwise an entry that was found after the lease ran out could be
         // returned once the session is safe again.
-        if (!session.isSafe()) {
+        if (session.state() != Session.State.SAFE) {
             return null;
         }
         Copy copy = part == Seen.Part.CHILDREN ? lists.get(path) : nodes.get(path);
@@ -73,7 +73,7 @@ final class NodeCache {
         }
         // Check the lease after the lookup. If the entry was dropped since, that happened during this read, so the
         // answer is still correct.
-        if (copy == null || !copy.seen.tells(part) || !session.isSafe()) {
+        if (copy == null || !copy.seen.tells(part) || session.state() != Session.State.SAFE) {
             return null;
         }
         long nowNanos = session.client().loop().nanoTime();
@@ -87,7 +87,7 @@ final class NodeCache {
     /** The entries that a read would use now, by their paths. For tests. */
     Stream<Map.Entry<String, Seen>> usable() {
         return Stream.concat(nodes.values().stream(), lists.values().stream())
-                .filter(copy -> session.isSafe())
+                .filter(copy -> session.state() == Session.State.SAFE)
                 .map(copy -> Map.entry(copy.name, copy.seen));
     }
 

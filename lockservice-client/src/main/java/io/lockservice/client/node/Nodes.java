@@ -55,7 +55,7 @@ public final class Nodes {
             ClientCaches.of(session.client()).opened(cache);
             loop.execute(() -> own.cache(handles::get, this::drop));
         }
-        session.addListener(new Told());
+        session.addOwnListener(new Told());
     }
 
     /** The files and directories for {@code session}; always the same object. */

@@ -146,7 +146,7 @@ public final class Registration {
      */
     public boolean isRegistered() {
         Known now = known;
-        return now != null && now.session().isSafe();
+        return now != null && now.session().state() == Session.State.SAFE;
     }
 
     /**

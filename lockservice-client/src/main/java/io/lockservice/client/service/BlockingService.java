@@ -36,7 +36,7 @@ final class BlockingService implements LockService {
     private final Files files;
     private final Services services;
     private final boolean ownsClient;
-    private final Supplier<Future<Void>> closer = this::shutdown;
+    private final Supplier<Future<Void>> closer = this::clientCloses;
 
     /** The holds that threads have waited for, until they are closed or lost. Confined to the loop. */
     private final Map<Taken, Hold> taken = new HashMap<>();
@@ -76,6 +76,7 @@ final class BlockingService implements LockService {
             }
             return locks.lock(name, wait, options).map(hold -> {
                 taken.put(key, hold);
+                hold.takenBy(key.thread());
                 hold.atEnd(() -> taken.remove(key, hold));
                 return hold;
             });
@@ -162,16 +163,19 @@ final class BlockingService implements LockService {
         if (ownsClient) {
             calls.client.close();
         } else {
-            calls.client.closing().closeWithCallbacks("the locks and registrations", closer);
+            Thread caller = Thread.currentThread();
+            calls.client.closing().closeWithCallbacks("the locks and registrations", () -> shutdown(caller));
         }
     }
 
-    private Future<Void> shutdown() {
-        Future<?> ended = calls.endAll();
-        // Until the leaders have stopped, a client that closes has to wait, or it would release their locks too early.
-        return Future.join(
-                        sessions.closeAfter(ended),
-                        calls.loop.within(calls.client.retries().operationTimeoutMs(), ended))
+    private Future<Void> clientCloses() {
+        return shutdown(calls.client.closing().closerOfClient());
+    }
+
+    private Future<Void> shutdown(@Nullable Thread caller) {
+        Future<Void> stopped = calls.loop.within(calls.client.retries().operationTimeoutMs(), calls.endAll(caller));
+        // Until the work has stopped, a client that closes has to wait, or the leases would run out under it.
+        return Future.join(sessions.closeWhen(stopped), stopped)
                 .<Void>mapEmpty()
                 .onComplete(ignored -> calls.client.removeCloser(closer));
     }

@@ -3,6 +3,7 @@ package io.lockservice.client.service;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
+import io.lockservice.client.internal.Closing;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
@@ -27,6 +28,9 @@ final class Calls {
     private final Set<Resource> open = new LinkedHashSet<>();
 
     private volatile boolean isClosed;
+
+    /** The thread that has closed the service. Confined to the loop. */
+    private @Nullable Thread closer;
 
     Calls(LockServiceClient client) {
         this.client = client;
@@ -78,9 +82,19 @@ final class Calls {
     }
 
     /** Refuses further calls, and ends what is open. On the loop. */
-    Future<?> endAll() {
+    Future<?> endAll(@Nullable Thread by) {
         isClosed = true;
+        closer = by;
         return Future.join(List.copyOf(open).stream().map(Resource::end).toList());
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Whether this thread waits until the service is closed. On the loop. */
+    boolean waitsForClose(Thread thread) {
+        return Closing.waitsForClose(thread, closer);
     }
 
     /** Ends a result that the program will never see. */

@@ -40,6 +40,7 @@ final class ClientHold implements Hold, Resource {
     // Confined to the loop.
     private Loop.@Nullable Timer timer;
     private Runnable atEnd = () -> {};
+    private @Nullable Thread taker;
 
     ClientHold(Calls calls, String name, HeldLock lock, long lockDelayMs) {
         this.calls = calls;
@@ -59,13 +60,9 @@ final class ClientHold implements Hold, Resource {
                 remainingNanos();
             }
         };
-        session.addListener(jeopardy);
-        // A service that closes gives the holder as long to stop as the end of a lease would.
+        session.addOwnListener(jeopardy);
         Promise<Void> stopped = Promise.promise();
-        Resource atClose = () -> {
-            lose("its client was closed");
-            return calls.loop.within(TimeUnit.NANOSECONDS.toMillis(marginNanos), stopped.future());
-        };
+        Resource atClose = () -> serviceCloses(stopped.future());
         calls.keep(atClose);
         lookAtLease();
         lock.onLost(reason -> lose(reason.detail()));
@@ -79,6 +76,26 @@ final class ClientHold implements Hold, Resource {
             atEnd.run();
         });
         return isHeld();
+    }
+
+    /** The thread that has waited for this lock, and probably works under it. On the loop. */
+    void takenBy(Thread thread) {
+        taker = thread;
+    }
+
+    /**
+     * Tells the work, and returns how long the close waits for it. A hold without a living thread may have been forgotten, so it gets
+     * only the stop margin. Either way the lock stays in the cell until the hold is closed or the lease runs out.
+     */
+    private Future<Void> serviceCloses(Future<Void> stopped) {
+        lose("its client was closed");
+        if (taker != null && calls.waitsForClose(taker)) {
+            return Future.succeededFuture();
+        }
+        session.protect(stopped);
+        return taker != null && taker.isAlive()
+                ? stopped
+                : calls.loop.within(TimeUnit.NANOSECONDS.toMillis(marginNanos), stopped);
     }
 
     /** Runs {@code task} when the lock is released or lost in the cell. On the loop. */
@@ -179,7 +196,12 @@ final class ClientHold implements Hold, Resource {
             listeners.forEach(calls::offLoop);
         }
         // The session may live on. Work that hangs must then keep others out no longer than an expiry would.
-        calls.loop.after(session.remainingMs() + lockDelayMs, lock::release);
+        calls.loop.after(session.remainingMs() + lockDelayMs, () -> {
+            // A service that closes lets the lease run out instead.
+            if (!calls.isClosed()) {
+                lock.release();
+            }
+        });
     }
 
     /** Whether the lock was lost before it was closed. */

@@ -16,8 +16,8 @@ import org.springframework.integration.util.CheckedCallable;
  * A lock registry for Spring Integration that keeps its locks in a cell. Use it for aggregators, {@code executeLocked}, and
  * leader election with {@code LockRegistryLeaderInitiator}. The heartbeats of a leader cause no requests to the cell.
  *
- * <p>The locks are {@link ThreadLocks} with a session of their own. {@link #close()} ends the session, which releases them at
- * once. Thread-safe, but not for event loops.
+ * <p>The locks are {@link ThreadLocks} with a session of their own. {@link #close()} ends the session, as {@link ThreadLocks#close()}
+ * does. Thread-safe, but not for event loops.
  *
  * <p>Make {@code close()} the bean's destroy method. Spring's {@code LockRegistryLeaderInitiator} learns of a loss only at its next
  * heartbeat, and unlocks before your tasks have ended. After its session was in jeopardy, its {@code stop()} and {@code yield()} can

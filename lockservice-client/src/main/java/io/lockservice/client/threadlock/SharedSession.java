@@ -57,12 +57,13 @@ public final class SharedSession {
 
     /** Closes the session, which releases everything that it holds. Later calls of {@link #use} fail. */
     public void close() {
-        shutdown();
+        shutdown(Future.succeededFuture());
     }
 
-    Future<Void> shutdown() {
+    /** Closes the session when {@code due} is complete. Later calls of {@link #use} fail at once. */
+    Future<Void> shutdown(Future<Void> due) {
         closed = true;
-        return keeper.close();
+        return keeper.closeWhen(due);
     }
 
     private void dropIfUnused() {

@@ -3,16 +3,36 @@ package io.lockservice.client.threadlock;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.internal.Closing;
 import io.lockservice.client.lock.HeldLock;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The locks that the calling thread has locked through a client. This record is gone when the thread ends. */
+/** The locks that the calling thread has locked through a client. This record is gone when the thread ends. A close waits for the locks of all threads. */
 final class ThreadHolds {
     private final ThreadLocal<Map<Key, Hold>> ofThread = ThreadLocal.withInitial(HashMap::new);
 
-    private ThreadHolds() {}
+    /** The holds of all threads that are neither unlocked nor lost. */
+    private final Set<Hold> running = ConcurrentHashMap.newKeySet();
+
+    private final LockServiceClient client;
+    private volatile boolean isClientClosed;
+
+    private ThreadHolds(LockServiceClient client) {
+        this.client = client;
+        client.addCloser(() -> {
+            isClientClosed = true;
+            return stop(hold -> true, client.closing().closerOfClient());
+        });
+    }
 
     private record Key(ThreadLocks locks, String name) {}
 
@@ -20,10 +40,15 @@ final class ThreadHolds {
     static final class Hold {
         final ThreadLockRequest claim;
         final HeldLock lock;
+        final Thread thread = Thread.currentThread();
+        final Promise<Void> unlocked = Promise.promise();
         int count = 1;
 
         /** Whether the thread was told that it no longer holds the lock. */
         boolean isLossKnown;
+
+        /** Whether a close waits for the thread. Confined to the loop. */
+        private boolean isAwaited;
 
         Hold(ThreadLockRequest claim, HeldLock lock) {
             this.claim = claim;
@@ -33,7 +58,7 @@ final class ThreadHolds {
 
     /** The record for {@code client}; always the same object. */
     static ThreadHolds of(LockServiceClient client) {
-        return client.recipe(ThreadHolds.class, ignored -> new ThreadHolds());
+        return client.recipe(ThreadHolds.class, ThreadHolds::new);
     }
 
     @Nullable
@@ -47,11 +72,44 @@ final class ThreadHolds {
 
     void add(ThreadLocks locks, String name, Hold hold) {
         ofThread.get().put(new Key(locks, name), hold);
+        running.add(hold);
+        hold.lock.onLost(reason -> {
+            // A second close must still wait for a hold that the first one has revoked.
+            if (!hold.isAwaited) {
+                running.remove(hold);
+            }
+        });
+    }
+
+    /** Whether a close may have missed a hold that was just added. */
+    boolean isClosed(ThreadLocks locks) {
+        return isClientClosed || (locks.isClosed() && locks.replacesSession());
+    }
+
+    /**
+     * Tells the threads of these holds that their locks are lost. Completes when they have unlocked, or after the operation timeout.
+     * Until they have, their sessions release nothing. On the loop.
+     */
+    Future<Void> stop(Predicate<Hold> which, @Nullable Thread closer) {
+        List<Future<Void>> works = new ArrayList<>();
+        for (Hold hold : List.copyOf(running)) {
+            if (which.test(hold) && hold.thread.isAlive() && !Closing.waitsForClose(hold.thread, closer)) {
+                hold.lock.session().protect(hold.unlocked.future());
+                works.add(hold.unlocked.future());
+                hold.isAwaited = true;
+                hold.lock.revoke();
+            }
+        }
+        return client.loop().within(client.retries().operationTimeoutMs(), Future.join(works));
     }
 
     void remove(ThreadLocks locks, String name) {
         Map<Key, Hold> all = ofThread.get();
-        all.remove(new Key(locks, name));
+        Hold hold = all.remove(new Key(locks, name));
+        if (hold != null) {
+            running.remove(hold);
+            client.loop().execute(hold.unlocked::tryComplete);
+        }
         if (all.isEmpty()) {
             ofThread.remove();
         }

@@ -293,7 +293,12 @@ public final class ThreadLock implements Lock {
         @Nullable HeldLock lock = null;
         try {
             lock = result(call, limits.nanos(), interruptibly);
-            locks.holds().add(locks, name, new Hold(claim, lock));
+            Hold hold = new Hold(claim, lock);
+            locks.holds().add(locks, name, hold);
+            if (locks.holds().isClosed(locks)) {
+                free(hold);
+                throw new IllegalStateException("these locks were closed");
+            }
             return true;
         } catch (LockHeldException e) {
             return false;

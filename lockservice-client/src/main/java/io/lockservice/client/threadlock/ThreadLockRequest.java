@@ -67,6 +67,10 @@ final class ThreadLockRequest {
         }
     }
 
+    boolean isOf(ThreadLocks owner) {
+        return locks.equals(owner);
+    }
+
     /** The thread neither holds the lock nor waits for it any more. */
     void end() {
         if (usesSession) {
@@ -99,7 +103,7 @@ final class ThreadLockRequest {
     }
 
     private void request(Session session) {
-        if (limits.lockNanos() == 0 && !session.isSafe()) {
+        if (limits.lockNanos() == 0 && session.state() != Session.State.SAFE) {
             again(new LockHeldException("it is unknown who holds " + name, List.of(), 0), false);
             return;
         }
@@ -118,7 +122,7 @@ final class ThreadLockRequest {
                 lock.release();
                 end();
             } else if (lock != null) {
-                lock.onLost(reason -> end());
+                lock.atEnd(this::end);
                 locks.held().put(name, lock);
                 promise.complete(lock);
             } else if (failure != null) {

@@ -71,15 +71,20 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * No lock can be acquired after this call. A session of this object's own is closed, which releases its locks at once and
-     * makes waiting threads fail. If the session was passed in, locks stay held until they are unlocked. Waits up to 10 s for
-     * the cell, but not on an event loop.
+     * No lock can be acquired after this call. A session of this object's own is closed, which releases its locks and makes waiting
+     * threads fail. Before that, other threads that hold a lock are told that it is lost, and have the client's operation timeout to
+     * unlock. If one does not, the lease runs out instead. If the session was passed in, locks stay held until they are unlocked. Waits
+     * up to 10 s, but not on an event loop.
      */
     @Override
     public void close() {
         closed = true;
         if (own != null) {
-            client.closing().close("the session of these locks", own::shutdown);
+            Thread caller = Thread.currentThread();
+            client.closing()
+                    .close(
+                            "the session of these locks",
+                            () -> own.shutdown(holds.stop(hold -> hold.claim.isOf(this), caller)));
         }
     }
 

@@ -115,7 +115,7 @@ public final class Transaction {
      */
     public Pending<TransactionResult> commit(LockServiceClient client) {
         return committer().isEmpty()
-                ? client.call(call())
+                ? client.call(call()).map(result -> noted(result, client))
                 : Pending.failed(new LockServiceException(
                         ProblemCode.SESSION_REQUIRED.label(), "locks belong to a session; commit this with one"));
     }
@@ -126,7 +126,20 @@ public final class Transaction {
      * @return the result, also if a guard did not hold. Fails as {@link Session#execute} does
      */
     public Pending<TransactionResult> commit(Session session) {
-        return committer().map(each -> each.commit(this, session)).orElseGet(() -> session.call(call()));
+        return committer()
+                .map(each -> each.commit(this, session))
+                .orElseGet(() -> session.call(call()))
+                .map(result -> noted(result, session.client()));
+    }
+
+    /** The cell does not say which guard has failed, so the program has to reckon with the loss of each lock that one names. */
+    private TransactionResult noted(TransactionResult result, LockServiceClient client) {
+        if (!result.succeeded()) {
+            guards.stream()
+                    .filter(guard -> guard.json.containsKey("sequencer"))
+                    .forEach(guard -> client.refusedFences().add(guard.json.getString("sequencer")));
+        }
+        return result;
     }
 
     /**

@@ -49,6 +49,17 @@ class LeaderElectionTest {
     }
 
     @Test
+    void aClosedLeaderThatDoesNotStopLeavesItsSessionToExpire() {
+        a.run(new DirectExecutor(1));
+        b.run();
+        fixture.time.advanceMs(1_000);
+        a.election().shutdown();
+        fixture.time.advanceMs(2 * LEASE_MS);
+        assertEquals(List.of(), fixture.network.calls(HttpMethod.DELETE, "/v1/"));
+        assertTrue(b.leads());
+    }
+
+    @Test
     void resigningGoesToTheEndOfTheQueue() {
         a.run();
         b.run();
@@ -196,7 +207,8 @@ class LeaderElectionTest {
                         ? a.election().shutdown()
                         : a.election().resign();
         Future<Void> closed = what.startsWith("it is closed") ? a.election().shutdown() : stopped;
-        fixture.time.advanceMs(LEASE_MS);
+        // A closed session is left to expire, and the keep-alive that waits at the cell still renews it once.
+        fixture.time.advanceMs(what.equals("it resigns") ? LEASE_MS : LEASE_MS * 3 / 2);
         assertEquals(List.of("a leads with 1", "b leads with 2"), office);
         assertFalse(stopped.isComplete() || closed.isComplete(), "it has not stopped");
         if (!what.equals("it resigns")) {

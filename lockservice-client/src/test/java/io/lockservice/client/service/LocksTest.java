@@ -169,6 +169,7 @@ class LocksTest extends ServiceFixture {
             wasSafe.complete(!hold.isHeld() && client.sessions().size() == 1);
         });
         assertTrue(wasSafe.get());
+        assertThrows(LockLostException.class, hold::close);
         other.lock(name).close();
     }
 

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Session;
+import io.lockservice.client.lock.DistributedLock;
+import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.spring.LockServiceLockRegistry;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
@@ -280,6 +283,24 @@ class StopTest {
         instances.expect("work begins");
         a.close();
         instances.expect("a is revoked", "work ends", "b leads");
+    }
+
+    @Test
+    void aTaskThatDoesNotEndLeavesTheLocksToTheirLeases() throws Exception {
+        var a = leader(
+                Kind.THREAD_FOR_EACH_TASK::addTo,
+                ROLE,
+                "spring.lifecycle.timeout-per-shutdown-phase=300ms",
+                "lockservice.session.lease=10m");
+        String name = instances.directory + "/account";
+        DistributedLock.of(a.getBean(Session.class))
+                .acquireAsync(name, LockOptions.exclusive())
+                .await();
+        a.getBean("workers", Executor.class).execute(this::work);
+        instances.expect("work begins");
+        a.close();
+        assertEquals("a", instances.holder(instances.leadership));
+        assertEquals("a", instances.holder(name));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.lockservice.client.SessionOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a session when one is needed, replaces it after it has ended, and closes it. Confined to the loop. */
@@ -85,6 +86,19 @@ public final class SessionKeeper {
      * session holds until the lease ends, and no longer.
      */
     public Future<Void> closeAfter(Future<?> work) {
+        return close(last -> {
+            last.protect(work);
+            last.stopRenewal();
+            return client.loop().within(last.remainingMs(), work);
+        });
+    }
+
+    /** Opens no session any more, but renews the present one until {@code due} is complete, and closes it then. */
+    public Future<Void> closeWhen(Future<Void> due) {
+        return close(last -> due);
+    }
+
+    private Future<Void> close(Function<Session, Future<Void>> due) {
         if (closed != null) {
             return closed;
         }
@@ -94,11 +108,7 @@ public final class SessionKeeper {
         if (last == null) {
             done.complete();
         } else {
-            last.stopRenewal();
-            client.loop()
-                    .within(last.remainingMs(), work)
-                    .compose(ignored -> last.shutdown())
-                    .onComplete(done);
+            due.apply(last).compose(ignored -> last.shutdown()).onComplete(done);
         }
         return done.future();
     }
@@ -110,7 +120,7 @@ public final class SessionKeeper {
 
     private void keep(Session next) {
         session = next;
-        next.addListener(listener);
+        next.addOwnListener(listener);
     }
 
     /** Forgets the session, and returns it if it is to be closed. */

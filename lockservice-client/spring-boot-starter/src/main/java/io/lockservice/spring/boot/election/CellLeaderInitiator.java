@@ -197,6 +197,9 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
                 endTasks.run();
             }
         } finally {
+            if (awaitsTasks && tasks.areRunning()) {
+                ending.leaveToExpire();
+            }
             left(ending);
             if (isLater) {
                 ending.closeAfterListener();

@@ -123,6 +123,13 @@ final class ElectionEvents implements Candidate {
         thread.await(patience);
     }
 
+    /** The leader's work does not end, so {@link #close} must not hand over. */
+    synchronized void leaveToExpire() {
+        if (term != null) {
+            term.leadership.leaveToExpire();
+        }
+    }
+
     /** Releases the lock after the listeners have returned, and waits as {@link LeaderElection#close} does. */
     void close() {
         isClosed = true;

@@ -45,6 +45,7 @@ public final class RunningTasks {
     private final Set<ScheduledTask> scheduled = ConcurrentHashMap.newKeySet();
     private final Set<String> destroyed = new HashSet<>();
     private boolean isOverdue;
+    private volatile boolean areRunning;
 
     public RunningTasks(ConfigurableListableBeanFactory beans, UnpooledTasks threads, Environment environment) {
         this.threads = threads;
@@ -55,6 +56,11 @@ public final class RunningTasks {
     /** How long the application lets one step of its stop take. */
     public Duration timeout() {
         return timeout;
+    }
+
+    /** Whether tasks still ran at the end of the latest wait. */
+    public boolean areRunning() {
+        return areRunning;
     }
 
     /** The context closes. Until now pools were left to Spring, which pauses them for a stop that a start may follow. */
@@ -109,11 +115,13 @@ public final class RunningTasks {
         for (int idleLooks = 0; idleLooks < 2 && paused(); ) {
             beforeLook.run();
             Set<String> busy = busy();
+            areRunning = !busy.isEmpty();
             idleLooks = busy.isEmpty() ? idleLooks + 1 : 0;
             if (!busy.isEmpty() && System.nanoTime() - endNanos > 0) {
                 LOG.log(
                         isOverdue ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-                        "tasks of " + busy + " still run, but the application gives up its locks and its leadership;"
+                        "tasks of " + busy
+                                + " still run, so the application lets the leases of its locks and its leadership run out;"
                                 + " end them at ContextClosedEvent, or raise " + TIMEOUT);
                 isOverdue = true;
                 return;

@@ -2,6 +2,7 @@ package io.lockservice.spring.boot.shutdown;
 
 import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Session;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -90,6 +91,9 @@ public final class ShutdownOrder implements ApplicationListener<ContextClosedEve
         if (hasShedLock
                 || clients.stream().anyMatch(client -> !client.sessions().isEmpty())) {
             tasks.await();
+            if (tasks.areRunning()) {
+                clients.forEach(client -> client.sessions().forEach(Session::leaveToExpire));
+            }
         }
     }
 }

@@ -1,0 +1,42 @@
+package io.lockservice.client.internal;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
+import io.lockservice.client.SessionExpiredException;
+import io.vertx.core.Future;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** The latest sequencers with which a call of this client was refused. The program knows that their locks are lost. Thread-safe. */
+public final class RefusedFences {
+    private static final int MOST = 4_096;
+
+    private final Set<String> sequencers = new LinkedHashSet<>();
+
+    /** Returns a future with the result of {@code call}, which completes after a refusal of the operation's sequencer was noted. */
+    public <T> Future<T> watch(Operation operation, Future<T> call) {
+        String sequencer = operation.headers().get("Lockservice-Sequencer");
+        return sequencer == null
+                ? call
+                : call.andThen(result -> {
+                    Throwable failure = result.cause();
+                    if (failure instanceof SessionExpiredException
+                            || (failure != null && Problems.isCode(failure, ProblemCode.SEQUENCER_INVALID))) {
+                        add(sequencer);
+                    }
+                });
+    }
+
+    /** Notes a refusal. */
+    public synchronized void add(String sequencer) {
+        if (sequencers.add(sequencer) && sequencers.size() > MOST) {
+            sequencers.remove(sequencers.iterator().next());
+        }
+    }
+
+    /** Whether a call with this sequencer was refused. */
+    public synchronized boolean contains(String sequencer) {
+        return sequencers.contains(sequencer);
+    }
+}
