@@ -18,7 +18,15 @@ public final class TlsFailure {
     /** The alerts about a client's certificate (RFC 8446, section 6.2). */
     private static final Pattern REFUSED = Pattern.compile("fatal alert: .*(certificate|unknown_ca|access_denied).*");
 
+    private static final String UNTRUSTED =
+            "its certificate was not signed by a CA that this client trusts; give the client the certificate of the cell's CA";
+
     private TlsFailure() {}
+
+    /** Whether a transport reports a replica's certificate of an unknown CA. A channel passes on only the words. */
+    public static boolean isUntrusted(Throwable reported) {
+        return String.valueOf(reported.getMessage()).contains(UNTRUSTED);
+    }
 
     /** The reason for people, or the exception's own message if it is not about TLS. */
     public static String message(Throwable failure) {
@@ -41,8 +49,7 @@ public final class TlsFailure {
             return "its certificate is not valid yet (" + message + "); check the clocks";
         }
         if (root instanceof CertPathBuilderException || root instanceof CertPathValidatorException) {
-            return "its certificate was not signed by a CA that this client trusts; give the client the certificate of"
-                    + " the cell's CA";
+            return UNTRUSTED;
         }
         if (root instanceof CertificateException) {
             return OTHER_HOST.matcher(message).lookingAt()

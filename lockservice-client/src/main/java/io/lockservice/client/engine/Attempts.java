@@ -8,6 +8,7 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.engine.OpenAttempts.Attempt;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.libraries.Libraries;
@@ -49,6 +50,9 @@ public final class Attempts {
     /** After a busy replica has refused a write, an attempt with less time would only risk that its outcome is unknown. */
     private static final long SHORTEST_WRITE_MS = 250;
 
+    /** How long a call that trusts no replica lasts at least. Some callers try again without a pause. */
+    private static final long UNTRUSTED_MS = 1_000;
+
     private static final int ACCEPTED = 202;
 
     private final Failover failover;
@@ -58,6 +62,7 @@ public final class Attempts {
     private final Promise<Failover.Answered> promise = Promise.promise();
     private final Consumer<Response> interim;
     private final OpenAttempts open;
+    private final Set<Address> untrusted = new HashSet<>();
     private final Backoff pauses;
     private final long startNanos;
     private final long firstSentNanos;
@@ -204,6 +209,9 @@ public final class Attempts {
             endWith(this::giveUp);
         } else if (unasked() != null) {
             send();
+        } else if (!untrusted.isEmpty() && failover.endpoints().otherThan(untrusted) == null) {
+            // The client is set up wrongly, so waiting does not help.
+            after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos), this::giveUp);
         } else if (isTooLate) {
             // A caller that tries again at once must still have paused.
             after(pauseMs, this::giveUp);
@@ -475,6 +483,9 @@ public final class Attempts {
         boolean isCutShort = (failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException)
                 && leftMs(failover.loop().elapsedNanos()) <= LAST_MOMENT_MS;
         lastFailure = isCutShort && lastFailure != null ? lastFailure : failure;
+        if (TlsFailure.isUntrusted(failure) && !failover.retries().wasAccepted()) {
+            untrusted.add(attempt.address);
+        }
         goOnAfter(attempt, atLeastMs);
     }
 

@@ -113,6 +113,12 @@ class HttpsTest {
     }
 
     @Test
+    void aClientThatTrustsNoReplicaDoesNotWaitForItsTimeout() {
+        SecureReplica replica = new SecureReplica(vertx, files);
+        assertRefused(ClientOptions.of(replica.url()).operationTimeoutMs(3_600_000), "not signed by a CA");
+    }
+
+    @Test
     void onlyReplicasOfTheAuthorityAreTrusted() {
         SecureReplica replica = new SecureReplica(vertx, files);
         CertificateDirectory others = certificates("others", Clock.systemUTC(), "127.0.0.1");
