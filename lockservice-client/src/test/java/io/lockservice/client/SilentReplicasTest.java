@@ -213,6 +213,20 @@ final class SilentReplicasTest {
     }
 
     @Test
+    void aCallGoesOnIfOnlyALateReplicaAcceptsTheClient() {
+        fixture.network.latencyMs(1_000);
+        fixture.network.all(ReplicaMode.LEADERLESS);
+        Future<Response> read = client().execute(READ);
+        fixture.time.advanceMs(100);
+        fixture.network.latencyMs(1);
+        fixture.network.all(ReplicaMode.UP);
+        fixture.network.proxy(call ->
+                call.address().toString().equals(ALL.get(0)) ? null : ScriptedNetwork.refusal(401, "unauthenticated"));
+        fixture.time.advanceMs(3_000);
+        assertTrue(read.succeeded());
+    }
+
+    @Test
     void aLongOutageLeavesAtMostTwoAttemptsOpenAtAReplica() {
         fixture.network.all(ReplicaMode.SILENT);
         client().execute(READ.withinMs(120_000));
@@ -220,7 +234,7 @@ final class SilentReplicasTest {
         long open = fixture.network.calls().stream()
                 .filter(call -> !Objects.requireNonNull(call.push()).end().isComplete())
                 .count();
-        assertEquals(2 * ALL.size(), open);
+        assertEquals(2L * ALL.size(), open);
     }
 
     @Test

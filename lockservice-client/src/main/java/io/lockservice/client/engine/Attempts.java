@@ -393,6 +393,11 @@ public final class Attempts {
             mayBeDone |= response.header("Lockservice-Outcome") != null;
             identityRefused(attempt, Problems.of(response));
         } else if (counts) {
+            if (ending != null && isRefusedByAll()) {
+                // The last replica accepts the client after all, so the operation goes on from here.
+                ending = null;
+                latest = attempt;
+            }
             refusedIdentity = null;
             mayBeDone |= verdict != Verdict.BUSY;
             lastFailure = Problems.of(response);
@@ -505,7 +510,7 @@ public final class Attempts {
         }
         String tries = " after " + tried + (tried == 1 ? " attempt" : " attempts") + "; the last: "
                 + (lastFailure == null ? "none" : lastFailure.getMessage());
-        if (isInDoubt()) {
+        if (key != null && isInDoubt()) {
             boolean isKept = repeatableNanos(failover.loop().elapsedNanos()) > 0;
             promise.tryFail(new OutcomeUnknownException(
                     "no answer" + tries + ". It may have been executed: "

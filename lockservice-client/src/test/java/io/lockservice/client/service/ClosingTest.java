@@ -65,7 +65,7 @@ class ClosingTest extends ServiceFixture {
         beImpatient();
         Semaphore leads = new Semaphore(0);
         Semaphore mayEnd = new Semaphore(0);
-        own.async().startCandidacy(name, hold -> {
+        var unused = own.async().startCandidacy(name, hold -> {
             leads.release();
             mayEnd.acquireUninterruptibly();
         });
