@@ -90,7 +90,7 @@ public final class Authenticator {
         return new Authenticator(rules, zooKeeper, hasCertificates, tokens, jwts, tls, files);
     }
 
-    /** An authenticator that also refuses the certificates that {@code replica} knows as revoked. Both share their files. */
+    /** An authenticator that also refuses the certificates that {@code replica} no longer accepts. Both share their files. */
     public Authenticator withoutRevoked(@Nullable ReplicaTls replica) {
         return new Authenticator(rules, zooKeeper, hasCertificates, tokens, jwts, replica, otherFiles);
     }
@@ -202,7 +202,7 @@ public final class Authenticator {
         } else if (identity.credentials() == Credentials.JWT) {
             isKnown = jwts != null && jwts.isCurrent(identity.checkedWith());
         } else if (identity.credentials() == Credentials.CERTIFICATE) {
-            isKnown = !isRevoked(identity);
+            isKnown = whyEnded(identity, unixMs) == null;
         }
         return isKnown && unixMs < identity.expiresAtMs();
     }
@@ -306,17 +306,19 @@ public final class Authenticator {
                 connection.putValue(KNOWN, known);
             }
         }
-        if (known.expiresAtMs() <= System.currentTimeMillis()) {
+        long unixMs = System.currentTimeMillis();
+        if (known.expiresAtMs() <= unixMs) {
             throw refused("the client certificate has expired", isHttp);
         }
-        if (isRevoked(known)) {
-            throw refused("the client certificate of '" + known.principal() + "' was revoked", isHttp);
+        @Nullable String why = whyEnded(known, unixMs);
+        if (why != null) {
+            throw refused("the client certificate of '" + known.principal() + "' " + why, isHttp);
         }
         return known;
     }
 
-    private boolean isRevoked(Identity identity) {
-        return tls != null && tls.isRevoked(identity.certificates());
+    private @Nullable String whyEnded(Identity identity, long unixMs) {
+        return tls == null ? null : tls.whyEnded(identity.certificates(), unixMs);
     }
 
     private Identity identity(Jwts.Verified jwt) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTrustManager authority) {
     /** Accepts every type of key, because the same certificate is used for the server and the client side. */
-    private static final String ANY = "UNKNOWN";
+    static final String ANY = "UNKNOWN";
 
     /** A certificate, and the file in which it stands. */
     record Link(X509Certificate certificate, Path file) {}

@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -18,6 +19,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *
  * @param path the certificate of this replica, and those that it depends on
  * @param key the certificate of this replica with its key
+ * @param authority accepts the certificates that the CAs have signed
  * @param https for the HTTP port
  * @param accepting for connections that other replicas open
  * @param connecting for connections to other replicas
@@ -25,6 +27,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 record Credentials(
         List<Certificates.Link> path,
         X509ExtendedKeyManager key,
+        X509ExtendedTrustManager authority,
         SslContext https,
         SslContext accepting,
         SslContext connecting) {
@@ -41,6 +44,7 @@ record Credentials(
             return new Credentials(
                     certificates.path(),
                     certificates.key(),
+                    authority,
                     build(SslContextBuilder.forServer(certificates.key())
                             .trustManager(authority)
                             .clientAuth(ClientAuth.OPTIONAL)),
@@ -60,6 +64,11 @@ record Credentials(
     /** The certificates of {@link #path}. */
     List<X509Certificate> chain() {
         return path.stream().map(Certificates.Link::certificate).toList();
+    }
+
+    /** The certificates of the CAs. */
+    Set<X509Certificate> authorities() {
+        return Set.copyOf(List.of(authority.getAcceptedIssuers()));
     }
 
     /** The certificate that expires first. From then on the others refuse this replica. */

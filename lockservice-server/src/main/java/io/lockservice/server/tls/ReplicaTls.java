@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TLS with the certificates of this replica. New connections use new files soon after they have changed, see {@link #watch}.
@@ -40,13 +41,19 @@ public final class ReplicaTls {
     private final AtomicBoolean isLooking = new AtomicBoolean();
     private final ConnectedReplicas connected = new ConnectedReplicas();
 
-    /** For each open connection with another replica, a task that ends it if its certificate was revoked. */
+    /** For each open connection with another replica, a task that ends it if its certificate is no longer accepted. */
     private final Set<Runnable> connectionChecks = ConcurrentHashMap.newKeySet();
 
     private final Watched<Credentials> current;
 
     /** Apart from the other files, so that a mistake in those does not delay a revocation. */
     private final Watched<RevocationList> withdrawn;
+
+    /** Only {@link #current} changes this, one call at a time. */
+    private Set<X509Certificate> authorities = Set.of();
+
+    /** Null while the CAs are those with which this replica has started. */
+    private volatile @Nullable ChangedAuthority changedAuthority;
 
     private ReplicaTls(Tls files, int replicaId) {
         this.files = files;
@@ -58,17 +65,26 @@ public final class ReplicaTls {
                 renewed -> {
                     LOG.log(Level.INFO, "replica {0}: new connections use the new certificates", replicaId);
                     warnIfRevoked();
+                    noticeAuthorities(renewed);
                 },
                 problem -> LOG.log(
                         Level.WARNING,
                         "replica {0}: the certificates have changed and cannot be used, so it keeps the earlier ones: {1}",
                         replicaId,
                         problem));
+        this.authorities = current.value().authorities();
         this.withdrawn = files.withdrawnFile().watch(RevocationList::parse, changed -> {
             logRevoked();
             warnIfRevoked();
             connectionChecks.forEach(Runnable::run);
         });
+    }
+
+    private void noticeAuthorities(Credentials renewed) {
+        if (!authorities.equals(renewed.authorities())) {
+            authorities = renewed.authorities();
+            changedAuthority = new ChangedAuthority(renewed.authority());
+        }
     }
 
     /**
@@ -95,13 +111,18 @@ public final class ReplicaTls {
         vertx.setPeriodic(LOOK_EVERY_MS, timer -> vertx.executeBlocking(Executors.callable(this::look), false));
     }
 
-    /** Uses the files if they have changed. If they are wrong, keeps the earlier certificates and logs why. */
+    /** Uses the files if they have changed. If they are wrong, keeps the earlier certificates and logs why. Then checks the connections. */
     void look() {
         if (isLooking.compareAndSet(false, true)) {
             try {
                 current.refresh();
                 withdrawn.refresh();
                 endWarning.check(current.value().path(), Instant.now());
+                ChangedAuthority changed = changedAuthority;
+                if (changed != null) {
+                    changed.checkNoted();
+                }
+                connectionChecks.forEach(Runnable::run);
             } finally {
                 isLooking.set(false);
             }
@@ -124,6 +145,22 @@ public final class ReplicaTls {
     /** Whether the certificate with which {@code chain} begins is revoked. Does not block. */
     public boolean isRevoked(List<X509Certificate> chain) {
         return withdrawn.value().contains(chain);
+    }
+
+    /**
+     * Why the certificate with which {@code chain} begins is no longer accepted, although it has passed a handshake. Null while it is.
+     * Does not block, so it notices the removal of a CA only at a later call.
+     */
+    public @Nullable String whyEnded(List<X509Certificate> chain, long unixMs) {
+        ChangedAuthority changed = changedAuthority;
+        if (chain.isEmpty()) {
+            return null;
+        } else if (isRevoked(chain)) {
+            return "was revoked";
+        } else if (chain.get(0).getNotAfter().toInstant().toEpochMilli() <= unixMs) {
+            return "has expired";
+        }
+        return changed != null && changed.refuses(chain) ? "is no longer from a CA in tls.authority" : null;
     }
 
     /** Names what is revoked, in the same way on every replica. */
@@ -203,6 +240,6 @@ public final class ReplicaTls {
     }
 
     private SslHandler handler(SSLEngine engine) {
-        return new BusHandler(engine, this::isRevoked, connectionChecks);
+        return new BusHandler(engine, chain -> whyEnded(chain, System.currentTimeMillis()), connectionChecks);
     }
 }

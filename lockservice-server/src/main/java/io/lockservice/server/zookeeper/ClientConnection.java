@@ -342,8 +342,9 @@ final class ClientConnection {
     /** Ends the connection if it should not go on. */
     void check(long nowNanos) {
         if (!caller.hasValidCredentials()) {
-            close(new Disconnect(
-                    new Problem(ProblemCode.UNAUTHENTICATED, "the client's certificate has expired or was revoked")));
+            close(new Disconnect(new Problem(
+                    ProblemCode.UNAUTHENTICATED,
+                    "the client's certificate has expired or was revoked, or its CA was removed")));
         } else if (pipeline == null
                 ? nowNanos - openedNanos > FIRST_FRAME_NANOS
                 : pipeline.lease().isSilent(nowNanos)) {

@@ -2,6 +2,7 @@ package io.lockservice.server.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.server.LogLines;
@@ -91,6 +92,14 @@ class HttpsPortTest {
     @Test
     void anExpiredCertificateIsRefused() {
         assertThrows(IOException.class, () -> ask(authority.signExpired("operator")));
+    }
+
+    @Test
+    void aCertificateThatPassedItsHandshakeEndsWhenItExpires() {
+        TestAuthority.Owner owner = authority.sign("replica-2");
+        long endMs = owner.certificate().getNotAfter().toInstant().toEpochMilli();
+        assertNull(Objects.requireNonNull(tls).whyEnded(owner.chain(), endMs - 1));
+        assertEquals("has expired", tls.whyEnded(owner.chain(), endMs));
     }
 
     @Test

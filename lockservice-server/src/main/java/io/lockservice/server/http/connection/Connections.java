@@ -4,6 +4,7 @@ import io.lockservice.check.Check;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
+import io.lockservice.server.security.Identity;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
@@ -97,6 +98,14 @@ public final class Connections {
     /** The caller of a connection that is not ending, before its credentials are checked. */
     public Caller caller(HttpConnection connection) {
         return Check.present(open.get(connection), "an open connection").caller;
+    }
+
+    /** The credentials of a request are checked. If they are the connection's certificate, the connection ends with it. */
+    void usedBy(HttpConnection connection, Caller caller) {
+        @Nullable Use use = open.get(connection);
+        if (use != null) {
+            use.certified = caller.identity().credentials() == Identity.Credentials.CERTIFICATE ? caller : null;
+        }
     }
 
     /**
@@ -197,7 +206,7 @@ public final class Connections {
         }
     }
 
-    /** Closes connections that have been idle for too long. */
+    /** Closes connections that have been idle for too long, or whose certificate has ended, so that the next request gets a new one. */
     public void sweep() {
         long now = nanoClock.getAsLong();
         List<HttpConnection> idle = open.entrySet().stream()
@@ -210,12 +219,15 @@ public final class Connections {
 
     private boolean isIdle(Use use, long now) {
         long allowedMs = use.requests == 0 ? firstRequestMs : idleMs;
-        return use.inFlight == 0 && now - use.idleSinceNanos > allowedMs * NANOS_PER_MS;
+        return use.inFlight == 0
+                && (now - use.idleSinceNanos > allowedMs * NANOS_PER_MS
+                        || (use.certified != null && !use.certified.hasValidCredentials()));
     }
 
     private static final class Use {
         private final RequestDecoder decoder;
         private final Caller caller;
+        private @Nullable Caller certified;
         private FairLimiter.Part place;
         private long idleSinceNanos;
         private int inFlight;

@@ -1,6 +1,7 @@
 package io.lockservice.server.http.connection;
 
 import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
@@ -10,6 +11,7 @@ import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.ReplyStream;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Identity;
+import io.lockservice.server.tls.CommonName;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -24,6 +26,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request and its reply. Threading: the event loop of its connection. */
@@ -90,6 +93,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     /** The credentials of the request are checked. */
     public void by(Identity identity) {
         caller = caller.as(identity);
+        connections.usedBy(request.connection(), caller);
     }
 
     /** Refuses a request if its end or its host is ambiguous. */
@@ -267,6 +271,8 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
     private Future<Void> send(int status, @Nullable Body body) {
         response.setStatusCode(status);
+        // A client can show a renewed certificate only on a new connection.
+        closeAfterwards |= status == ProblemCode.UNAUTHENTICATED.status() && reliesOnCertificate();
         response.putHeader(CACHE, CACHE_VALUE);
         if (closeAfterwards) {
             response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
@@ -276,6 +282,13 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
             sent.onComplete(done -> request.connection().close());
         }
         return sent;
+    }
+
+    private boolean reliesOnCertificate() {
+        @Nullable SSLSession session = request.sslSession();
+        return session != null
+                && !request.headers().contains(HttpHeaders.AUTHORIZATION)
+                && !CommonName.chainOfPeer(session).isEmpty();
     }
 
     private Future<Void> end(Body body) {
