@@ -355,9 +355,9 @@ public final class StateMachine {
         return state.sessions().all();
     }
 
-    /** Whether any living session has a higher id than this one. */
-    public boolean hasSessionAfter(String id) {
-        return !state.sessions().after(id).isEmpty();
+    /** The living sessions that have a higher id than this one, in the order of their ids. */
+    public Collection<Session> sessionsAfter(String id) {
+        return Collections.unmodifiableCollection(state.sessions().after(id).values());
     }
 
     /** Whether leases may be longer than the sessions asked for, see {@link Command.StretchLeases}. */

@@ -30,6 +30,7 @@ import io.lockservice.leader.lock.OrphanedWaiters;
 import io.lockservice.leader.session.Acknowledgements;
 import io.lockservice.leader.session.KeepAlives;
 import io.lockservice.leader.session.Leases;
+import io.lockservice.leader.session.TimerNotes;
 import io.lockservice.leader.step.Backlog;
 import io.lockservice.leader.step.Duty;
 import io.lockservice.leader.step.DutyHost;
@@ -46,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a leader keeps in memory and does for its clients during one term. A replica makes a new one whenever it stops leading, so nothing
- * outlives a term. The next leader starts from the replicated state, with full leases (Burrows, section 2.9).
+ * outlives a term. The next leader starts from the replicated state, with full leases (Burrows, section 2.9) or those of
+ * {@link TimerNotes}.
  */
 public final class LeaderTerm {
     /** Refuses a retry of a call whose client no longer waits. */
@@ -67,6 +69,7 @@ public final class LeaderTerm {
     private final CacheGate gate;
     private final KeepAlives keepAlives;
     private final SessionExpiry expiry;
+    private final TimerNotes timerNotes;
     private final SessionLoad sessionLoad;
     private final MemoryAdmission memory;
     private final LockWaits lockWaits;
@@ -90,8 +93,9 @@ public final class LeaderTerm {
      *
      * @param settings the operator's settings of this leader, which apply to new calls only
      * @param chunkSize see {@link Command.Continue#chunkSize}
+     * @param noteEveryMs the interval of {@link TimerNotes}
      */
-    public LeaderTerm(int self, StateMachine state, DutyHost host, Settings settings, int chunkSize) {
+    public LeaderTerm(int self, StateMachine state, DutyHost host, Settings settings, int chunkSize, long noteEveryMs) {
         this.self = self;
         this.state = state;
         this.host = host;
@@ -104,6 +108,7 @@ public final class LeaderTerm {
         acknowledgements.tell(gate::heard);
         keepAlives = new KeepAlives(host, leases, state, acknowledgements, readIndex, pending, budget);
         expiry = new SessionExpiry(state, gate, leases, budget);
+        timerNotes = new TimerNotes(state, host, proposals, leases, keepAlives, noteEveryMs, budget);
         ProposedWrites proposed = new ProposedWrites(pending, host);
         sessionLoad = new SessionLoad(state, leases, proposed, settings.get(Setting.CALLS_SURE_KEEP_ALIVES));
         memory =
@@ -130,6 +135,7 @@ public final class LeaderTerm {
                 new ContainerReaper(proposals, state, settings.get(Setting.FILES_EMPTY_KEEP_MS), budget),
                 new HistoryTrimmer(proposals, state, host, settings, budget),
                 acknowledgements,
+                timerNotes,
                 new KeyRetirement(proposals, state, settings.get(Setting.IDEMPOTENCY_KEEP_MS)));
     }
 
@@ -246,6 +252,7 @@ public final class LeaderTerm {
             gate.applied(command, applied);
             follow(applied, nowNanos);
             expiry.applied(command);
+            timerNotes.applied(command, nowNanos);
             if (command instanceof Command.Client client && client.epoch() == state.epoch()) {
                 applied(client, applied.reply(), nowNanos);
             }
@@ -266,7 +273,7 @@ public final class LeaderTerm {
             gate.takeOver(session);
             last = id;
         }
-        if (state.hasSessionAfter(last)) {
+        if (!state.sessionsAfter(last).isEmpty()) {
             Check.that(
                     host.propose(new Command.AnnounceEpoch(state.epoch(), last)), "the log has room before it serves");
         } else {

@@ -61,9 +61,10 @@ final class SessionExpiry implements Duty {
         stretchedUntilNanos = nowNanos;
     }
 
-    /** Gives a session of an earlier leader a full lease. */
+    /** Gives a session of an earlier leader a full lease, or what that leader has noted as left. */
     void takeOver(Session session) {
         leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, startNanos), startNanos);
+        leases.noted(session.id(), session.leaseLeftMs());
         if (session.isClosing()) {
             leases.close(session.id(), session.closeAfterMs(), startNanos);
         }
@@ -83,6 +84,9 @@ final class SessionExpiry implements Duty {
 
     /** The longest lease that the previous leader may have granted. */
     private long firstLeaseMs(Session session, long nowNanos) {
+        if (session.leaseLeftMs() > 0) {
+            return session.leaseLeftMs();
+        }
         long leaseMs = session.leaseMs();
         if (state.areLeasesStretched()) {
             leaseMs = Math.max(leaseMs, Math.min(LONGEST_MS, leaseMs * MOST_TIMES));

@@ -154,7 +154,8 @@ public final class Replica {
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
         administration = new Administration(self, paxos, this::administered);
         bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
-        newTerm = () -> new LeaderTerm(self, state, host, settings.values(), settings.chunkSize());
+        newTerm = () ->
+                new LeaderTerm(self, state, host, settings.values(), settings.chunkSize(), settings.noteEveryMs());
         term = newTerm.get();
         digests = new DigestDuties(settings, state, paxos, outbox, () -> term.isServing());
         elapsed = new ElapsedTimes(

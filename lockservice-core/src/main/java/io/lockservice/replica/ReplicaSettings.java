@@ -21,6 +21,7 @@ import io.lockservice.wire.Version;
  * @param nodesPerStep number of nodes that a checkpoint copies per step. This keeps a step well below a millisecond,
  *     however large the cell is
  * @param chunkSize see {@link io.lockservice.cell.command.Command.Continue#chunkSize}
+ * @param noteEveryMs the interval of {@link io.lockservice.leader.session.TimerNotes}
  * @param earlier what is known about earlier processes of this replica
  * @param version {@link Version#CURRENT}. In a simulation a replica stands in for an earlier version, and uses no later features
  */
@@ -34,10 +35,14 @@ public record ReplicaSettings(
         Settings values,
         int nodesPerStep,
         int chunkSize,
+        long noteEveryMs,
         EarlierProcesses earlier,
         int version) {
     /** A chunk of this size takes a few milliseconds. */
     public static final int USUAL_CHUNK_SIZE = 500;
+
+    /** A change of leader makes a long timer later by at most this much, and by the time without a leader. */
+    public static final long USUAL_NOTE_EVERY_MS = 5_000;
 
     private static final int USUAL_NODES_PER_STEP = 2_000;
 
@@ -60,6 +65,7 @@ public record ReplicaSettings(
                 values,
                 USUAL_NODES_PER_STEP,
                 USUAL_CHUNK_SIZE,
+                USUAL_NOTE_EVERY_MS,
                 new EarlierProcesses(values.get(PAXOS_LEASE_MS), values.getInt(FILES_MAX_CONTENT_BYTES), false),
                 Version.CURRENT);
     }
@@ -76,6 +82,7 @@ public record ReplicaSettings(
                 values,
                 nodesPerStep,
                 chunkSize,
+                noteEveryMs,
                 processes,
                 version);
     }
@@ -92,6 +99,7 @@ public record ReplicaSettings(
                 values,
                 nodesPerStep,
                 chunkSize,
+                noteEveryMs,
                 earlier,
                 other);
     }

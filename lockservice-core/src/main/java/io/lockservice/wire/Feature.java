@@ -122,6 +122,9 @@ public enum Feature {
      */
     HISTORY_NOTES(9, Feature.NO_RULES, Start.AFTER_FINISH),
 
+    /** The leader notes what is left of delayed closes and of long leases, and the next leader goes on from there. */
+    TIMER_NOTES(9, Feature.NO_RULES, Start.AFTER_FINISH),
+
     /** The cell has an id, which replicas send with their messages. */
     CELL_IDS(9);
 

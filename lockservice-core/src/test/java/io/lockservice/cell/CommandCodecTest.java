@@ -70,6 +70,7 @@ class CommandCodecTest {
         assertEquals(
                 "0109010b2f6c732f6c6f63616c2f6c01027331",
                 hex(new Command.Invalidate(List.of(new Command.Invalidate.Entries(name, List.of("s1"))))));
+        assertEquals("0112020101610501016200", hex(new Command.NoteTimeLeft(2, Map.of("a", 5L), Map.of("b", 0L))));
         assertEquals("010a0201", hex(new Command.StretchLeases(2, true)));
         assertEquals("0105028001", hex(new Command.RetireKeys(2, 128)));
         assertEquals(
@@ -125,7 +126,12 @@ class CommandCodecTest {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             commands.add(
-                    switch (i % 19) {
+                    switch (i % 21) {
+                        case 19 ->
+                            new Command.NoteTimeLeft(
+                                    values.number(),
+                                    Map.of(values.text(), values.number()),
+                                    Map.of(values.text(), values.number()));
                         case 17 -> new Command.ForgetVersions(values.list(values::position));
                         case 16 -> new Command.RemoveEmptied(values.name(), values.number());
                         case 15 -> new Command.SetTime(values.number());

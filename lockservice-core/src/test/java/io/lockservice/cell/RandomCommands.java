@@ -37,6 +37,7 @@ public final class RandomCommands {
     private final boolean hasTimes;
     private final boolean hasHeapLimit;
     private final boolean hasHistory;
+    private final boolean hasTimerNotes;
     private long incarnation = 1;
     private long lastCallId;
 
@@ -51,6 +52,7 @@ public final class RandomCommands {
         random = new SplittableRandom(seed);
         // The seed itself decides, so that the seeds which tests name keep their logs.
         hasHistory = seed % 2 != 0 && seed % 3 != 0;
+        hasTimerNotes = seed % 5 == 4;
         calls = new RandomCalls(random, machine, hasHistory);
         chunkEvery = 2 + random.nextInt(8);
         expireEvery = 1 + random.nextInt(6);
@@ -83,6 +85,11 @@ public final class RandomCommands {
         if (hasHistory && oneIn(40)) {
             return machine.level().has(Feature.HISTORY)
                     ? forgetVersions()
+                    : new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT));
+        }
+        if (hasTimerNotes && oneIn(20)) {
+            return machine.level().has(Feature.TIMER_NOTES)
+                    ? new Command.NoteTimeLeft(epoch(), timesLeft(), timesLeft())
                     : new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT));
         }
         StateMachine.Emptied emptied = machine.emptiedAfter(null);
@@ -119,6 +126,10 @@ public final class RandomCommands {
                 new Command.AcknowledgeEvents(
                         Map.of(session, Math.max(0, machine.lastSessionEvent(session) + 1 - random.nextInt(4))));
         };
+    }
+
+    private Map<String, Long> timesLeft() {
+        return oneIn(4) ? Map.of() : Map.of(calls.session(), oneIn(3) ? 0 : 1 + random.nextLong(5_000));
     }
 
     /** The last one may be gone, or may never have existed. */

@@ -67,7 +67,8 @@ final class LeadingAlone {
     }
 
     LeadingAlone(Settings settings, int chunkSize) {
-        newTerm = () -> new LeaderTerm(SELF, state, new Host(), settings, chunkSize);
+        newTerm =
+                () -> new LeaderTerm(SELF, state, new Host(), settings, chunkSize, ReplicaSettings.USUAL_NOTE_EVERY_MS);
         term = newTerm.get();
         term.lead(1);
         choose();
@@ -213,6 +214,15 @@ final class LeadingAlone {
 
     void passMs(long ms) {
         for (long end = nowMs + ms; nowMs < end; nowMs += TICK_MS) {
+            term.tick();
+            choose();
+        }
+    }
+
+    /** Lets whole seconds pass with one step in each, so that hours take little time. */
+    void restMs(long ms) {
+        for (long end = nowMs + ms; nowMs < end; ) {
+            nowMs += 1_000;
             term.tick();
             choose();
         }

@@ -126,6 +126,15 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(Feature.HEAP_LIMIT, command instanceof Command.LimitHeap);
         use(Feature.CHUNKS, command instanceof Command.Continue);
         use(Feature.TIMES, command instanceof Command.SetTime);
+        use(Feature.TIMER_NOTES, command instanceof Command.NoteTimeLeft);
+        mark(
+                command instanceof Command.NoteTimeLeft notes
+                        && notes.leasesMs().containsValue(0L),
+                "noted lease renewed");
+        mark(
+                command instanceof Command.StartEpoch
+                        && state.sessions().stream().anyMatch(session -> session.leaseLeftMs() > 0),
+                "noted lease taken over");
         mark(command instanceof Command.ForgetVersions, "versions trimmed");
         if (state.level().oldest() == Version.CURRENT && !isFinished) {
             isFinished = true;

@@ -171,6 +171,11 @@ public final class Simulation {
         if (hasHistory) {
             clients.addHistory(plan.guards().smallQuotas() || plan.guards().smallHeaps(), forPlan);
         }
+        if (isRestoring(seed) && Math.abs(seed) % 7 < 2 && !plan.isForgetful()) {
+            // Leases of a few seconds then count as long.
+            cluster.hosts().forEach(host -> host.noteTimersEvery(20 + forPlan.nextInt(100)));
+            clients.addTimers(plan.crowd(), forPlan);
+        }
         hasCopies = keepsCopies || plan.crowd().caches() > 0;
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {

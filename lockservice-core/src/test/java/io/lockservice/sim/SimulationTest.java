@@ -186,6 +186,8 @@ class SimulationTest {
                         "session was over",
                         "sessions end in time though their leader was held up",
                         "session closed",
+                        "noted lease renewed",
+                        "noted lease taken over",
                         "client slept past its lease",
                         "fence held",
                         "place kept",

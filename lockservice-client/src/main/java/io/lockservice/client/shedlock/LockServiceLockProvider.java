@@ -28,7 +28,7 @@ import net.javacrumbs.shedlock.support.LockException;
  * <ul>
  *   <li><b>lockAtMostFor</b>: every lock has a session of its own, with this time as its lease. If its
  *       holder is paused, cut off or dead, the lock stays held, but only for this time. A running program ends it on time.
- *       Otherwise the cell may release it up to one second late, and a leader change restarts the lease.
+ *       Otherwise the cell may release it up to one second late, and a leader change can add up to 35 s.
  *   <li><b>lockAtLeastFor</b>: if a lock is unlocked earlier, the cell releases it when this time is over, even if the
  *       program has ended by then.
  *   <li><b>extend</b>: extends the lease if the lock is still held; otherwise the lock stays lost. Beyond the first

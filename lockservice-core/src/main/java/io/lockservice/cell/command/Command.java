@@ -54,6 +54,15 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Notes how long sessions have left at most, for the next leader. Ignored unless {@code epoch} is the current one. Does not change the
+     * revision. Needs {@link Feature#TIMER_NOTES}.
+     *
+     * @param closesMs by closing session: the time until its end. This can only bring the end forward
+     * @param leasesMs by session: the rest of its lease, or 0 for the full lease again. Ignored for a closing session
+     */
+    record NoteTimeLeft(long epoch, Map<String, Long> closesMs, Map<String, Long> leasesMs) implements Command {}
+
     /** Removes a queue entry whose wait has timed out. Ignored if the entry with this ticket is already gone. */
     record Withdraw(Name name, String session, long ticket) implements Command {}
 

@@ -44,6 +44,7 @@ public final class CommandCodec {
     private static final int REMOVE_EMPTIED = 15;
     private static final int ANNOUNCE_EPOCH = 16;
     private static final int FORGET_VERSIONS = 17;
+    private static final int NOTE_TIME_LEFT = 18;
 
     private CommandCodec() {}
 
@@ -83,8 +84,10 @@ public final class CommandCodec {
         } else if (command instanceof Command.RetireKeys retire) {
             out.tag(RETIRE_KEYS).number(retire.epoch()).number(retire.throughRevision());
         } else if (command instanceof Command.AcknowledgeEvents acknowledge) {
-            out.tag(ACKNOWLEDGE_EVENTS).number(acknowledge.seqs().size());
-            acknowledge.seqs().forEach((session, seq) -> out.text(session).number(seq));
+            bySession(out.tag(ACKNOWLEDGE_EVENTS), acknowledge.seqs());
+        } else if (command instanceof Command.NoteTimeLeft notes) {
+            bySession(out.tag(NOTE_TIME_LEFT).number(notes.epoch()), notes.closesMs());
+            bySession(out, notes.leasesMs());
         } else if (command instanceof Command.Invalidate invalidate) {
             Fields.list(out.tag(INVALIDATE), invalidate.entries(), CommandCodec::copies);
         } else if (command instanceof Command.StretchLeases stretch) {
@@ -200,7 +203,8 @@ public final class CommandCodec {
             case RETIRE_KEYS -> retireKeys(in);
             case COMPARE_DIGEST -> compareDigest(in);
             case END_LOCK_DELAY -> new Command.EndLockDelay(Fields.name(in), in.number());
-            case ACKNOWLEDGE_EVENTS -> new Command.AcknowledgeEvents(seqs(in));
+            case ACKNOWLEDGE_EVENTS -> new Command.AcknowledgeEvents(bySession(in));
+            case NOTE_TIME_LEFT -> new Command.NoteTimeLeft(in.number(), bySession(in), bySession(in));
             case INVALIDATE -> new Command.Invalidate(Fields.list(in, CommandCodec::copies));
             case STRETCH_LEASES -> new Command.StretchLeases(in.number(), in.bool());
             case REMOVE_EMPTIED -> new Command.RemoveEmptied(Fields.name(in), in.number());
@@ -261,12 +265,17 @@ public final class CommandCodec {
         return new RequestId(in.smallNumber(), in.number(), in.number(), in.number());
     }
 
-    private static Map<String, Long> seqs(WireReader in) {
-        Map<String, Long> seqs = new LinkedHashMap<>();
+    private static void bySession(WireWriter out, Map<String, Long> numbers) {
+        out.number(numbers.size());
+        numbers.forEach((session, number) -> out.text(session).number(number));
+    }
+
+    private static Map<String, Long> bySession(WireReader in) {
+        Map<String, Long> numbers = new LinkedHashMap<>();
         for (int left = in.count(); left > 0; left--) {
-            seqs.put(in.text(), in.number());
+            numbers.put(in.text(), in.number());
         }
-        return seqs;
+        return numbers;
     }
 
     private static void copies(WireWriter out, Command.Invalidate.Entries copies) {

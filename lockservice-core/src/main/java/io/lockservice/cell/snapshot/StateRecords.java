@@ -133,11 +133,15 @@ public final class StateRecords {
         value.text(session.client()).number(session.leaseMs()).number(session.closeAfterMs());
         Fields.map(value, session.metadata());
         value.bool(session.caches());
-        if (!session.principal().isEmpty() || session.turn() != 0) {
+        boolean hasNote = session.leaseLeftMs() != 0;
+        if (!session.principal().isEmpty() || session.turn() != 0 || hasNote) {
             value.text(session.principal());
         }
-        if (session.turn() != 0) {
+        if (session.turn() != 0 || hasNote) {
             value.number(session.turn());
+        }
+        if (hasNote) {
+            value.number(session.leaseLeftMs());
         }
         put(recordKey(SESSION, session.id()));
     }
@@ -614,6 +618,7 @@ public final class StateRecords {
                 closeAfterMs,
                 in.bool(),
                 in.remaining() > 0 ? in.text() : "",
+                in.remaining() > 0 ? in.number() : 0,
                 in.remaining() > 0 ? in.number() : 0);
     }
 

@@ -158,7 +158,11 @@ public final class LivingSessions implements Table {
                 .add(session.caches() ? 1 : 0)
                 .add(session.metadata().size());
         session.metadata().forEach((key, value) -> hash.add(key).add(value));
-        // Earlier versions have no turn and no principal, and must get the same hash.
+        // Earlier versions have no note, no turn and no principal, and must get the same hash.
+        if (session.leaseLeftMs() != 0) {
+            // Negative, so that it cannot pass for a turn.
+            hash.add(-session.leaseLeftMs());
+        }
         if (session.turn() != 0) {
             hash.add(session.turn());
         }

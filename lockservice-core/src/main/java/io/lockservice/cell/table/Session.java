@@ -5,18 +5,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A living session. The session itself is replicated; only the leader knows how much of its lease is left.
+ * A living session. The session itself is replicated; only the leader knows exactly how much of its lease is left.
  *
  * @param id identifies the session
  * @param client a display name; may be empty
  * @param leaseMs length of the lease in milliseconds
  * @param metadata anything the client wants to show to others, in the client's order
- * @param closeAfterMs 0, or for a closing session the time from the close request to its end, in milliseconds.
+ * @param closeAfterMs 0, or for a closing session the time to its end from the close request, or from the leader's last note.
  *     Keep-alives do not extend a closing session
  * @param caches whether the session may cache what it reads
  * @param principal whose it is, as in {@link io.lockservice.api.ClientCall#principal}. Empty if it is anonymous, or if it has not written
  *     since the ACLs became strict
  * @param turn see {@link io.lockservice.api.Request.Guard.Turn}
+ * @param leaseLeftMs what was left of the lease at the leader's last note, or 0 if the next leader must give the full lease
  */
 public record Session(
         String id,
@@ -26,7 +27,8 @@ public record Session(
         long closeAfterMs,
         boolean caches,
         String principal,
-        long turn) {
+        long turn,
+        long leaseLeftMs) {
     /** Copies {@code metadata}. */
     public Session {
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
@@ -35,17 +37,22 @@ public record Session(
     /** A session without a known principal. */
     public Session(
             String id, String client, long leaseMs, Map<String, String> metadata, long closeAfterMs, boolean caches) {
-        this(id, client, leaseMs, metadata, closeAfterMs, caches, "", 0);
+        this(id, client, leaseMs, metadata, closeAfterMs, caches, "", 0, 0);
     }
 
     /** The same session with a known principal. */
     public Session of(String owner) {
-        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, owner, turn);
+        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, owner, turn, leaseLeftMs);
     }
 
     /** The same session at another turn. */
     public Session at(long next) {
-        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, principal, next);
+        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, principal, next, leaseLeftMs);
+    }
+
+    /** The same session with another note of its lease. */
+    public Session withLeaseLeft(long ms) {
+        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, principal, turn, ms);
     }
 
     /**
@@ -68,6 +75,6 @@ public record Session(
     /** The same session, closing. Closing it again can shorten the time until its end, but not extend it. */
     public Session closing(long afterMs) {
         long sooner = isClosing() ? Math.min(afterMs, closeAfterMs) : afterMs;
-        return new Session(id, client, leaseMs, metadata, sooner, caches, principal, turn);
+        return new Session(id, client, leaseMs, metadata, sooner, caches, principal, turn, 0);
     }
 }

@@ -86,6 +86,10 @@ public final class Execution {
                 sessions.expire(expire.sessions(), change);
                 acls.endRevokedWaits(change);
             }
+        } else if (command instanceof Command.NoteTimeLeft notes) {
+            if (notes.epoch() == state.epoch()) {
+                sessions.note(notes);
+            }
         } else if (command instanceof Command.Withdraw withdraw) {
             locks.withdraw(withdraw, change);
         } else if (command instanceof Command.EndLockDelay end) {

@@ -7,6 +7,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Belongings;
@@ -84,6 +85,22 @@ final class SessionWrites {
             end(List.of(session), change, closed -> false);
         }
         return new Reply.Done();
+    }
+
+    /** A session may have begun to close since the leader took the note of its lease. The close then decides when it ends. */
+    void note(Command.NoteTimeLeft notes) {
+        notes.closesMs().forEach((id, leftMs) -> {
+            Session session = state.sessions().find(id);
+            if (session != null && session.isClosing() && leftMs > 0) {
+                state.sessions().put(session.closing(leftMs));
+            }
+        });
+        notes.leasesMs().forEach((id, leftMs) -> {
+            Session session = state.sessions().find(id);
+            if (session != null && !session.isClosing()) {
+                state.sessions().put(session.withLeaseLeft(leftMs));
+            }
+        });
     }
 
     void expire(List<String> candidates, Change change) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * again when it is answered. The answer is sent as soon as there is an event for the session, and early enough to
  * arrive before half of the lease time last reported to the client has passed. If this leader has not reported a lease
  * time to the client yet, it answers at once. If the end of the session is already proposed, the keep-alive waits for
- * the outcome, so that no client is told that its session has ended while it has not.
+ * the outcome, so that no client is told that its session has ended while it has not. It also waits until the note of the lease is
+ * dropped, see {@link TimerNotes}.
  */
 public final class KeepAlives implements Duty {
     /** Maximum number of events per answer. The rest follows once the client has acknowledged these. */
@@ -105,13 +106,13 @@ public final class KeepAlives implements Duty {
         leases.renew(session, nowNanos);
         boolean acknowledges = keepAlive.ack() != Request.KeepAlive.NO_ACK;
         Parked entry = new Parked(requestId, call.call().principal(), session, acknowledges, nowNanos);
-        if (hasNews(session, acknowledges) && !leases.isEnding(session)) {
+        if (hasNews(session, acknowledges) && !leases.awaitsLog(session)) {
             answer(entry, nowNanos);
             return;
         }
         OfSession known = ofSession(session, nowNanos);
         long answerNanos = Math.min(call.waitEndNanos(), known.answerByNanos);
-        if (answerNanos <= nowNanos && !leases.isEnding(session)) {
+        if (answerNanos <= nowNanos && !leases.awaitsLog(session)) {
             answer(entry, nowNanos);
             return;
         }
@@ -121,7 +122,7 @@ public final class KeepAlives implements Duty {
         CallKey key = call.key();
         parked.add(call, entry);
         known.waiting.add(key);
-        if (!leases.isEnding(session)) {
+        if (!leases.awaitsLog(session)) {
             deadlines.put(key, answerNanos);
         }
     }
@@ -171,10 +172,10 @@ public final class KeepAlives implements Duty {
         readIndex.whenCurrent(nowNanos, () -> releaseNow(key, nowNanos));
     }
 
-    /** Does nothing if the end of the session is proposed. */
+    /** Does nothing while the answer must wait for a command. */
     private void releaseNow(CallKey key, long nowNanos) {
         Parked entry = parked.find(key);
-        if (entry == null || leases.isEnding(entry.session())) {
+        if (entry == null || leases.awaitsLog(entry.session())) {
             return;
         }
         unpark(key);

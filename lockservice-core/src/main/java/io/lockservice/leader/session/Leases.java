@@ -1,8 +1,10 @@
 package io.lockservice.leader.session;
 
 import io.lockservice.leader.step.Deadlines;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +12,7 @@ import java.util.Set;
 /**
  * The leases of all living sessions, measured on this leader's monotonic clock. Time in which the leader was stalled
  * does not count, see {@link #giveBack}. Leases are held in memory: a new leader gives every session a full lease
- * (Burrows, section 2.9), so a change of leader can only extend a lease.
+ * (Burrows, section 2.9) or what {@link TimerNotes} has noted, so a change of leader can only extend a lease.
  */
 public final class Leases {
     /** Retry interval for commands that end sessions. The log refuses a command if too many are waiting. */
@@ -28,6 +30,11 @@ public final class Leases {
 
     /** When the leases of closing sessions run out. Keep-alives no longer extend them. */
     private final Map<String, Long> leaseEndNanos = new HashMap<>();
+
+    /** What the next leader may take as the rest of a lease: the last note that is proposed or in the state. */
+    private final Map<String, Long> notedMs = new HashMap<>();
+
+    private final Set<String> outdatedNotes = new LinkedHashSet<>();
 
     private final Set<String> ending = new HashSet<>();
     private final Set<String> suspended = new HashSet<>();
@@ -77,6 +84,7 @@ public final class Leases {
                 deadlines.put(session, end);
             }
             closing.add(session);
+            notedMs.remove(session);
         }
     }
 
@@ -95,6 +103,30 @@ public final class Leases {
         ending.remove(session);
         leaseEndNanos.remove(session);
         suspended.remove(session);
+        noteDropped(session);
+    }
+
+    /** The log has, or may get, a note that {@code leftMs} of the lease are left. 0 is no note, and changes nothing. */
+    public void noted(String session, long leftMs) {
+        if (leftMs > 0) {
+            notedMs.put(session, leftMs);
+        }
+    }
+
+    /** The sessions that have sent a keep-alive since their lease was noted. */
+    Set<String> outdatedNotes() {
+        return Collections.unmodifiableSet(outdatedNotes);
+    }
+
+    /** The state no longer has a note of the lease. */
+    void noteDropped(String session) {
+        notedMs.remove(session);
+        outdatedNotes.remove(session);
+    }
+
+    /** Whether the answer to a keep-alive must wait for a command: one that ends the session, or drops the note of its lease. */
+    boolean awaitsLog(String session) {
+        return isEnding(session) || notedMs.containsKey(session);
     }
 
     /**
@@ -110,6 +142,9 @@ public final class Leases {
 
     /** Renews the full lease after a keep-alive, unless the session is closing, suspended, or its end is proposed. */
     public void renew(String session, long nowNanos) {
+        if (notedMs.containsKey(session)) {
+            outdatedNotes.add(session);
+        }
         Long millis = leaseMs.get(session);
         if (millis != null && isRenewed(session)) {
             long due = counted(nowNanos) + millis * 1_000_000;
@@ -141,13 +176,15 @@ public final class Leases {
         return leaseMs.getOrDefault(session, 0L);
     }
 
-    /** The rest of a lease, 0 if it has run out, or -1 if the session is unknown. */
+    /** The rest of a lease, 0 if it has run out, or -1 if the session is unknown. Never more than the next leader would give. */
     public long remainingMs(String session, long nowNanos) {
         Long due = deadlines.dueNanos(session);
         if (due == null || !leaseMs.containsKey(session)) {
             return -1;
         }
-        return ending.contains(session) ? 0 : Math.max(0, (due - counted(nowNanos)) / 1_000_000);
+        long leftMs = ending.contains(session) ? 0 : Math.max(0, (due - counted(nowNanos)) / 1_000_000);
+        Long noted = notedMs.get(session);
+        return noted == null ? leftMs : Math.min(leftMs, noted);
     }
 
     /** The time until the next lease runs out, see {@link Deadlines#restNanos}. */

@@ -8,6 +8,7 @@ import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Trace;
 import io.lockservice.sim.invariant.Invariants;
 import io.lockservice.sim.invariant.PastIsRightOrGone;
+import io.lockservice.sim.invariant.TimersKept;
 import io.lockservice.sim.invariant.VersionKept;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,7 @@ public final class Clients {
     private final List<RandomClient> randoms = new ArrayList<>();
     private final List<LoadClient> loads = new ArrayList<>();
     private final List<HistoryClient> histories = new ArrayList<>();
+    private final List<TimerClient> timers = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -176,6 +178,15 @@ public final class Clients {
         }
     }
 
+    /** Adds clients that leave it to the cell when their sessions end. */
+    public void addTimers(Crowd crowd, SplittableRandom random) {
+        TimersKept kept = new TimersKept(world.times()::now, crowd.driftPercent());
+        world.invariants().log().add(kept);
+        for (String who : List.of("m1", "m2", "m3")) {
+            timers.add(new TimerClient(who, caller(who, random), random.split(), world, kept, crowd.maxLeaseMs()));
+        }
+    }
+
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
         long counted = (long) (leaseMs * MS * (1 - crowd.driftPercent() / 100.0) / rate);
@@ -202,6 +213,7 @@ public final class Clients {
         randoms.forEach(RandomClient::start);
         loads.forEach(LoadClient::start);
         histories.forEach(HistoryClient::start);
+        timers.forEach(TimerClient::start);
         auditor.start();
     }
 
@@ -224,6 +236,7 @@ public final class Clients {
         randoms.forEach(RandomClient::silence);
         loads.forEach(LoadClient::silence);
         histories.forEach(HistoryClient::silence);
+        timers.forEach(TimerClient::silence);
         auditor.finish();
     }
 

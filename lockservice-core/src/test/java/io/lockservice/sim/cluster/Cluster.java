@@ -96,6 +96,7 @@ public final class Cluster {
                 1 + Math.floorMod(seed, 3),
                 // No state is large enough for chunks.
                 1_000_000,
+                ReplicaSettings.USUAL_NOTE_EVERY_MS,
                 new EarlierProcesses(0, 0, false),
                 Version.CURRENT);
         Disk disk = new Disk(scheduler, random.split(), conditions.syncNanos(), conditions.harsh());

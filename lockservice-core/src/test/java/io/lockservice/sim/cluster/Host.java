@@ -52,6 +52,7 @@ public final class Host {
     private final Surroundings around;
     private final ReplicaSettings settings;
     private int chunkSize;
+    private long noteEveryMs;
     private final Disk disk;
     private final LocalClock clock;
     private final long turnNanos;
@@ -104,6 +105,7 @@ public final class Host {
         this.settings = settings;
         this.running = settings;
         this.chunkSize = settings.chunkSize();
+        this.noteEveryMs = settings.noteEveryMs();
         this.tuning = new Tuning(settings.values(), settings.nodesPerStep());
         this.lastNumber = harsh ? FIRST_NUMBER : 0;
         this.disk = disk;
@@ -169,6 +171,11 @@ public final class Host {
     /** The length of the leases that the process grants and, as leader, relies on, in milliseconds. */
     public long leaseMs() {
         return running.values().get(PAXOS_LEASE_MS);
+    }
+
+    /** Sets how often later processes note what is left of timers. */
+    public void noteTimersEvery(long ms) {
+        noteEveryMs = ms;
     }
 
     /** Sets the size of the chunks that later processes propose. */
@@ -273,6 +280,7 @@ public final class Host {
                 .of(
                         settings,
                         chunkSize,
+                        noteEveryMs,
                         lastNumber,
                         dataIncarnation,
                         settings.seed() + incarnation,

@@ -10,6 +10,7 @@ public record Tuning(Settings values, int nodesPerStep) {
     ReplicaSettings of(
             ReplicaSettings replica,
             int chunkSize,
+            long noteEveryMs,
             long incarnation,
             long dataIncarnation,
             long seed,
@@ -24,6 +25,7 @@ public record Tuning(Settings values, int nodesPerStep) {
                 values,
                 nodesPerStep,
                 chunkSize,
+                noteEveryMs,
                 earlier,
                 replica.version());
     }

@@ -207,6 +207,21 @@ final class Mutants {
                     "leader/session/Leases",
                     "givenBackNanos += nanos;",
                     "givenBackNanos += 9 * nanos;"),
+            new Mutant(
+                    "notes a tenth of the time until a close",
+                    "leader/session/TimerNotes",
+                    "            return leftMs;",
+                    "            return 1 + leftMs / 10;"),
+            new Mutant(
+                    "notes half of the rest of a lease",
+                    "leader/session/TimerNotes",
+                    "Math.max(leftMs, LEAST_INTERVALS * intervalMs);",
+                    "1 + leftMs / 2;"),
+            new Mutant(
+                    "a keep-alive leaves the note of its lease in the state",
+                    "cell/write/SessionWrites",
+                    "session.withLeaseLeft(leftMs)",
+                    "leftMs == 0 ? session : session.withLeaseLeft(leftMs)"),
             // Chunks
             new Mutant(
                     "reads see a part of the pieces",
@@ -226,8 +241,8 @@ final class Mutants {
             new Mutant(
                     "a leader serves before it has told all sessions",
                     "leader/LeaderTerm",
-                    "if (state.hasSessionAfter(last)) {",
-                    "if (state.hasSessionAfter(last) && told.isEmpty()) {"),
+                    "if (!state.sessionsAfter(last).isEmpty()) {",
+                    "if (!state.sessionsAfter(last).isEmpty() && told.isEmpty()) {"),
             new Mutant(
                     "a checkpoint shows later changes of an inbox",
                     "cell/event/Inboxes",

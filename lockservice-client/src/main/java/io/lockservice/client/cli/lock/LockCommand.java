@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
                     + " briefly shows variables such as db.password; other systems refuse them. A lockctl inside"
                     + " COMMAND uses the same certificate and token file, and the replicas that were known at its"
                     + " start. So restart COMMAND after you have replaced all replicas.",
-            "The cell counts the rest of --min-hold, and a new leader counts it again. It ends early if"
+            "The cell counts the rest of --min-hold, and a new leader goes on with it. It ends early if"
                     + " COMMAND cannot be started, the lock is released by force, or the lease runs out. --permits"
                     + " shares its semaphore with Java's DistributedSemaphore. While that is in use, another number"
                     + " fails at once with status 1, whatever -E says.",
