@@ -32,6 +32,11 @@ final class CheckState {
     /** The pause before the leader tries again to delete a mark that no check uses. */
     private static final long RETRY_DELETION_MS = 60_000;
 
+    // The time towards the removal is written after each tenth of it, within these bounds. Each write wakes the
+    // service's watchers.
+    private static final long SHORTEST_NOTE_MS = 5_000;
+    private static final long LONGEST_NOTE_MS = 3_600_000;
+
     private final Name name;
     private InstanceFiles files = InstanceFiles.NONE;
     private Host host = new Host("");
@@ -45,7 +50,7 @@ final class CheckState {
     private long failures;
     private long skips;
 
-    /** Since when this replica has known the instance as down and not drained. Followers count too, for when they lead. */
+    /** Since when the instance is down and not drained. Followers count too, for when they lead. A restart goes on from the result. */
     private long downSinceNanos;
 
     CheckState(Name name) {
@@ -89,11 +94,20 @@ final class CheckState {
         if (isOther || !isDown()) {
             downSinceNanos = nowNanos;
         }
+        long notedBeforeMs = notedDownMs();
         files = now;
+        if (notedDownMs() != notedBeforeMs) {
+            downSinceNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(notedDownMs());
+        }
         if (isOther) {
             forgetOutcomes();
         }
         return hasChanged;
+    }
+
+    private long notedDownMs() {
+        Result stored = files.currentResult();
+        return stored == null ? 0 : stored.downMs();
     }
 
     /** Whether {@code other} has the same check, with the same target and headers. */
@@ -137,8 +151,12 @@ final class CheckState {
         }
     }
 
-    /** What is to be written, or null for nothing. The write has no effect once another leader has followed that of {@code epoch}. */
-    Request.@Nullable Transaction write(long epoch, long nowNanos) {
+    /**
+     * What is to be written, or null for nothing. The write has no effect once another leader has followed that of {@code epoch}.
+     *
+     * @param notesTime whether the cell has {@link io.lockservice.wire.Feature#TIMER_NOTES}
+     */
+    Request.@Nullable Transaction write(long epoch, long nowNanos, boolean notesTime) {
         Registration registration = files.registration();
         HealthCheck check = files.check();
         Result stored = files.checkVerdict();
@@ -153,14 +171,19 @@ final class CheckState {
         }
         Health health = skips == 0 ? verdict(check, stored.health()) : stored.health();
         String skipped = skipped(stored.skipped());
-        if (health.equals(stored.health()) && Objects.equals(skipped, stored.skipped())) {
+        boolean counts = notesTime && isDown() && !health.isUp() && skipped == null && registration.session() == null;
+        long downMs = counts ? TimeUnit.NANOSECONDS.toMillis(nowNanos - downSinceNanos) : 0;
+        long noteEveryMs =
+                Math.max(SHORTEST_NOTE_MS, Math.min(LONGEST_NOTE_MS, check.get(Amount.REMOVE_AFTER_MS) / 10));
+        boolean isNoted = downMs >= stored.downMs() && downMs - stored.downMs() < noteEveryMs;
+        if (isNoted && health.equals(stored.health()) && Objects.equals(skipped, stored.skipped())) {
             return withoutUnusedMarks(epoch);
         }
         boolean isAsBefore = files.checked() == null
                 ? health.equals(stored.health())
                 : health.isUp() == stored.health().isUp();
         long sinceMs = isAsBefore ? stored.sinceMs() : 0;
-        Result result = new Result(health, Objects.requireNonNull(files.target()), sinceMs, skipped, 0);
+        Result result = new Result(health, Objects.requireNonNull(files.target()), sinceMs, skipped, 0, downMs);
         return guarded(
                 epoch,
                 new Guard.Version(name, registration.node(), null),

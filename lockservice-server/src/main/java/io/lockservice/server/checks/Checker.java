@@ -2,6 +2,7 @@ package io.lockservice.server.checks;
 
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.driver.ReplicaCalls;
@@ -10,6 +11,7 @@ import io.lockservice.server.registry.HealthCheck;
 import io.lockservice.server.registry.HealthCheck.Amount;
 import io.lockservice.server.registry.InstanceFiles;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.wire.Feature;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Future;
 import java.lang.System.Logger.Level;
@@ -198,7 +200,8 @@ final class Checker {
                         return Future.<Void>succeededFuture();
                     }
                     instance.count(outcome);
-                    return writes.send(instance.tenant(), () -> instance.write(startEpoch, System.nanoTime()));
+                    return writes.send(
+                            instance.tenant(), () -> instance.write(startEpoch, System.nanoTime(), notesTime()));
                 })
                 .onComplete(over -> {
                     running.remove(name);
@@ -208,6 +211,11 @@ final class Checker {
                     }
                 });
         return attempt;
+    }
+
+    private boolean notesTime() {
+        Reply.CellLevel level = replica.status().cell().level();
+        return level != null && Feature.TIMER_NOTES.isKnownTo(level.oldestVersion());
     }
 
     /** Checks an instance, and asks the other replicas unless it replies. */

@@ -87,13 +87,20 @@ public record InstanceFiles(
      * @param sinceMs when the status began, in milliseconds since 1970. Write 0 for a status that begins with this write
      * @param skipped why no replica can run the check now, so that the status may be out of date. Null while it runs
      * @param node the {@link Stat#instance} of the mark; 0 if it is not stored
+     * @param downMs how long the instance had counted as down at this write, so that a restart does not delay its removal
      */
     public record Result(
             Health health,
             String target,
             long sinceMs,
             @Nullable String skipped,
-            long node) {
+            long node,
+            long downMs) {
+        /** A result without a time towards the removal. */
+        public Result(Health health, String target, long sinceMs, @Nullable String skipped, long node) {
+            this(health, target, sinceMs, skipped, node, 0);
+        }
+
         /** A status that begins now. */
         public Result(Health health, String target) {
             this(health, target, 0, null, 0);
@@ -112,7 +119,8 @@ public record InstanceFiles(
                     json.path("target").asText(),
                     since(json, file),
                     json.path("skipped").textValue(),
-                    file.instance());
+                    file.instance(),
+                    Math.max(0, json.path("downMs").asLong(0)));
         }
 
         /** The content of the mark. */
@@ -122,6 +130,9 @@ public record InstanceFiles(
                 json.writeStringField("target", target);
                 if (skipped != null) {
                     json.writeStringField("skipped", skipped);
+                }
+                if (downMs > 0) {
+                    json.writeNumberField("downMs", downMs);
                 }
             });
         }

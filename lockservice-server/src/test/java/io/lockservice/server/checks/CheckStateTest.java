@@ -1,6 +1,7 @@
 package io.lockservice.server.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Name;
@@ -30,6 +31,7 @@ final class CheckStateTest {
 
     private final CheckState tracked = new CheckState(new Name("/ls/paris/services/web/a"));
     private long nowNanos;
+    private boolean notesTime;
 
     private void stored(@Nullable Health result, @Nullable Drain drain, @Nullable String session) {
         HealthCheck check = HealthCheck.of(
@@ -46,7 +48,7 @@ final class CheckStateTest {
     /** What is written after these outcomes. */
     private String after(ProbeResult... outcomes) {
         List.of(outcomes).forEach(tracked::count);
-        Request.Transaction write = tracked.write(4, nowNanos);
+        Request.Transaction write = tracked.write(4, nowNanos, notesTime);
         if (write == null) {
             return "nothing";
         }
@@ -131,6 +133,49 @@ final class CheckStateTest {
         stored(FAILING, null, "s1");
         nowNanos += DAY_NANOS;
         assertEquals("nothing", after(FAILED));
+    }
+
+    @Test
+    void aRestartedReplicaGoesOnFromTheNotedTime() {
+        notesTime = true;
+        stored(null, null, null);
+        storedAs(downFor(Duration.ofHours(20)));
+        nowNanos += Duration.ofMinutes(59).toNanos();
+        assertEquals("nothing", after(FAILED, FAILED));
+        nowNanos += Duration.ofHours(3).toNanos();
+        assertTrue(
+                written()
+                        .contains(
+                                "\"downMs\":" + Duration.ofMinutes(24 * 60 - 1).toMillis()),
+                this::written);
+        nowNanos += Duration.ofMinutes(1).toNanos();
+        assertEquals("delete a", after(FAILED));
+    }
+
+    @Test
+    void aDrainOrARecoveryDropsTheNotedTime() {
+        notesTime = true;
+        stored(null, null, null);
+        storedAs(downFor(Duration.ofHours(20)));
+        assertEquals("up", after(ProbeResult.PASSED, ProbeResult.PASSED, ProbeResult.PASSED));
+        assertFalse(written().contains("downMs"));
+
+        InstanceFiles down = tracked.files();
+        tracked.update(new InstanceFiles(down.registration(), new Drain("", true, ""), down.result(), null), nowNanos);
+        assertEquals("down", after(FAILED, FAILED));
+        assertFalse(written().contains("downMs"));
+        tracked.update(down, nowNanos);
+        assertFalse(written().contains("downMs"), "also if the drain was undone before that write");
+    }
+
+    private InstanceFiles.Result downFor(Duration time) {
+        return new InstanceFiles.Result(
+                FAILING, Objects.requireNonNull(tracked.files().target()), 5, null, 0, time.toMillis());
+    }
+
+    private String written() {
+        Request.Transaction write = Objects.requireNonNull(tracked.write(4, nowNanos, notesTime));
+        return new String(((Request.WriteFile) write.then().get(0)).content().bytes(), StandardCharsets.UTF_8);
     }
 
     @Test
