@@ -67,6 +67,13 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 		template.Header.Set("Idempotency-Key", hex.EncodeToString(key))
 	}
 	k.plan(ctx)
+	if r.Wait == 0 && !r.isKeepAlive {
+		if !c.calls.take(ctx, k.deadline) {
+			k.last = fmt.Errorf("%d earlier calls have taken all the time of this one", mostAtOnce)
+			return nil, k.failure(ctx)
+		}
+		defer c.calls.giveBack()
+	}
 	return k.run(ctx)
 }
 
@@ -130,6 +137,9 @@ func (k *call) ask() {
 		}
 		if since(a.started) >= k.hold+3*k.again {
 			k.cell.own.missed(a.replica.address)
+		} else if since(*a.replica.heard.Load()) < k.again {
+			// It answers other calls, so it is only busy.
+			k.notBefore[a.replica] = now + k.again
 		}
 	}
 	together := 1
@@ -158,15 +168,11 @@ func (k *call) ask() {
 }
 
 func (k *call) start(at *replica) {
-	if k.notBefore[at] > 0 {
-		at.reconnectIfSilent(k.again)
+	if k.notBefore[at] > 0 && since(*at.heard.Load()) >= k.again {
+		// A firewall may have dropped all connections.
+		at.transport.CloseIdleConnections()
 	}
-	lane, left := laneOfCalls, k.timeout
-	if k.Wait > 0 {
-		lane = laneOfWaits
-	} else if k.isKeepAlive {
-		lane = laneOfKeepAlives
-	}
+	left := k.timeout
 	if !k.isPoll {
 		left = shorter(left, k.deadline-since(k.started))
 	}
@@ -178,7 +184,7 @@ func (k *call) start(at *replica) {
 	a := &attempt{replica: at, started: time.Now(), cancel: cancel}
 	k.open[a] = true
 	go func() {
-		a.send(request, lane)
+		a.send(request)
 		cancel()
 		select {
 		case k.ended <- a:

@@ -2,6 +2,7 @@ package lockservice
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,11 +44,35 @@ func (r *Response) JSON(result any) error {
 	return json.Unmarshal(r.Body, result)
 }
 
+// More requests wait for their turn, so that load causes no handshakes.
+const mostAtOnce = 32
+
+// turns has an element for each request that is under way.
+type turns chan struct{}
+
+// take returns false if the context ends or the time is over first. Otherwise the caller must give the turn back.
+func (t turns) take(ctx context.Context, limit time.Duration) bool {
+	limited, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	select {
+	case t <- struct{}{}:
+		return true
+	case <-limited.Done():
+		return false
+	}
+}
+
+func (t turns) giveBack() {
+	<-t
+}
+
 // cell has what all calls of a client share.
 type cell struct {
 	options  Options
 	replicas []*replica
 	own      *ownCell
+	// Keep-alives never wait behind calls.
+	calls, keepAlives turns
 	// current is the replica at which a call begins, and roundTrip how long the last answer took.
 	current     atomic.Int32
 	roundTrip   atomic.Int64
@@ -57,11 +82,10 @@ type cell struct {
 
 func newCell(options Options) *cell {
 	c := &cell{options: options, own: newOwnCell(options)}
+	c.calls, c.keepAlives = make(turns, mostAtOnce), make(turns, mostAtOnce)
 	c.lastToken.Store(&options.Token)
-	for index, address := range options.Cell {
-		r := &replica{cell: c, index: int32(index), address: address}
-		r.begin()
-		c.replicas = append(c.replicas, r)
+	for index := range options.Cell {
+		c.replicas = append(c.replicas, newReplica(c, index))
 	}
 	return c
 }
@@ -81,7 +105,7 @@ func (c *cell) failed(at *replica) {
 
 func (c *cell) closeIdle() {
 	for _, each := range c.replicas {
-		each.closeIdle()
+		each.transport.CloseIdleConnections()
 	}
 }
 

@@ -14,24 +14,14 @@ import (
 	"time"
 )
 
-// More calls at a time wait for a connection, so that load causes no handshakes.
-const mostConnections = 16
-
-// Each kind of request has its own connections, so that a keep-alive never waits behind a call.
-const (
-	laneOfCalls = iota
-	laneOfKeepAlives
-	laneOfWaits
-	laneCount
-)
-
 // A replica has the connections to one address.
 type replica struct {
-	cell    *cell
-	index   int32
-	address string
-	lanes   atomic.Pointer[[laneCount]*http.Transport]
-	heard   atomic.Pointer[time.Time]
+	cell      *cell
+	index     int32
+	address   string
+	transport *http.Transport
+	// heard is when it has last answered anything.
+	heard atomic.Pointer[time.Time]
 }
 
 // An attempt is one request to one replica. The fields from response on are set when it has ended.
@@ -53,22 +43,17 @@ func stamp(moment *atomic.Pointer[time.Time]) {
 	moment.Store(&now)
 }
 
-func (r *replica) begin() {
-	var lanes [laneCount]*http.Transport
-	for lane := range lanes {
-		lanes[lane] = &http.Transport{
-			DialContext:         r.dial,
-			DialTLSContext:      r.dial,
-			DisableCompression:  true,
-			MaxIdleConnsPerHost: 2 * mostWaiting,
-			IdleConnTimeout:     30 * time.Second,
-		}
-		if lane != laneOfWaits {
-			lanes[lane].MaxConnsPerHost = mostConnections
-		}
+func newReplica(c *cell, index int) *replica {
+	r := &replica{cell: c, index: int32(index), address: c.options.Cell[index]}
+	r.transport = &http.Transport{
+		DialContext:         r.dial,
+		DialTLSContext:      r.dial,
+		DisableCompression:  true,
+		MaxIdleConnsPerHost: mostWaiting + 2*mostAtOnce,
+		IdleConnTimeout:     30 * time.Second,
 	}
-	r.lanes.Store(&lanes)
 	stamp(&r.heard)
+	return r
 }
 
 // dial goes on when its request has ended, because the next one can use the connection.
@@ -85,22 +70,8 @@ func (r *replica) dial(_ context.Context, network, address string) (net.Conn, er
 	return (&tls.Dialer{NetDialer: dialer, Config: config}).Dial(network, address)
 }
 
-// reconnectIfSilent is for a firewall that has dropped all connections. Those of a replica that is only busy stay.
-func (r *replica) reconnectIfSilent(limit time.Duration) {
-	if since(*r.heard.Load()) >= limit {
-		r.closeIdle()
-		r.begin()
-	}
-}
-
-func (r *replica) closeIdle() {
-	for _, each := range r.lanes.Load() {
-		each.CloseIdleConnections()
-	}
-}
-
 // send makes the attempt, with a request that it may change.
-func (a *attempt) send(request *http.Request, lane int) {
+func (a *attempt) send(request *http.Request) {
 	r, ctx := a.replica, request.Context()
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { a.isSent.Store(true) }}
 	request = request.WithContext(httptrace.WithClientTrace(ctx, trace))
@@ -121,7 +92,7 @@ func (a *attempt) send(request *http.Request, lane int) {
 		request.Header.Set("Authorization", "Bearer "+token)
 	}
 	var body []byte
-	reply, err := r.lanes.Load()[lane].RoundTrip(request)
+	reply, err := r.transport.RoundTrip(request)
 	if err == nil {
 		defer reply.Body.Close()
 		body, err = io.ReadAll(io.TeeReader(reply.Body, a))
@@ -130,7 +101,7 @@ func (a *attempt) send(request *http.Request, lane int) {
 		a.answered(&Response{Status: reply.StatusCode, Header: reply.Header, Body: body})
 	} else if ctx.Err() == nil && a.isSent.Load() {
 		// The idle ones are probably broken too, and each would cost an attempt.
-		r.closeIdle()
+		r.transport.CloseIdleConnections()
 	}
 }
 
@@ -151,7 +122,7 @@ func (a *attempt) answered(response *Response) {
 	stamp(&r.heard)
 	if response.Status == http.StatusUnauthorized {
 		// The certificate of the connections may have ended. A new one reads the renewed files.
-		r.closeIdle()
+		r.transport.CloseIdleConnections()
 	}
 	switch refusesID := refusal != nil && refusal.Code == "wrong-cell-id"; {
 	case r.cell.own.accepts(r.address, response, refusesID):

@@ -222,10 +222,15 @@ func (s *Session) keepAlive() {
 			r.Wait = s.waitOfKeepAlive()
 		}
 		r.isPoll, r.Body = r.Wait > 0, map[string]int64{"ack": ack, "waitMs": r.Wait.Milliseconds()}
+		if !r.isPoll && !s.client.cell.keepAlives.take(s.kept, options.Lease) {
+			continue
+		}
 		sent := time.Now()
 		kept, err := decode[keptAlive](s.client.cell.do(s.kept, r))
 		if r.isPoll {
 			s.client.waiting.Add(-1)
+		} else {
+			s.client.cell.keepAlives.giveBack()
 		}
 		if errors.Is(err, ErrSessionExpired) {
 			s.loseNow("the cell has ended it")

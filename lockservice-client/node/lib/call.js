@@ -100,7 +100,12 @@ class Call {
         const { isKeepAlive, isUrgent, isPoll, timeoutMs } = this.#options;
         for (const attempt of this.#open) {
             if (attempt.sinceProgress() < this.#againMs) return void (this.#dueMs = nowMs + this.#patienceMs);
-            if (attempt.elapsed() >= this.#holdMs + 3 * this.#againMs) this.#cell.own.missed(attempt.replica.address);
+            if (attempt.elapsed() >= this.#holdMs + 3 * this.#againMs) {
+                this.#cell.own.missed(attempt.replica.address);
+            } else if (attempt.replica.silenceMs() < this.#againMs) {
+                // It answers other calls, so it is only busy.
+                this.#notBeforeMs.set(attempt.replica, nowMs + this.#againMs);
+            }
         }
         // Any majority has a replica that serves, if the cell does.
         const together = isKeepAlive && (isUrgent || this.#open.size > 0) ? (this.#order.length >> 1) + 1 : 1;
@@ -118,9 +123,10 @@ class Call {
 
     /** @param {Replica} replica */
     #start(replica) {
-        const { waitMs, timeoutMs, isPoll, isKeepAlive } = this.#options;
+        const { waitMs, timeoutMs, isPoll } = this.#options;
         const { body, ...what } = this.#request;
-        if (this.#notBeforeMs.has(replica)) replica.reconnectIfSilent(this.#againMs);
+        // A firewall may have dropped all connections.
+        if (this.#notBeforeMs.has(replica) && replica.silenceMs() >= this.#againMs) replica.closeIdle();
         // A replica without a leader must say so before the call ends.
         const leftMs = isPoll ? timeoutMs : Math.min(timeoutMs, this.#deadlineMs - this.#nowMs());
         what.headers['lockservice-timeout-ms'] = String(Math.max(1, Math.min(60_000, Math.floor(leftMs * 0.75))));
@@ -130,12 +136,9 @@ class Call {
             this.#outcomes.push([attempt, outcome]);
             this.#woken.abort(attempt);
         };
-        const lane = waitMs > 0 ? 'waits' : isKeepAlive ? 'keepAlives' : 'calls';
-        replica
-            .send(attempt, lane, what, body, Math.min(timeoutMs + waitMs, REPEATABLE_MS) + 1_000)
-            .then(end, (cause) => {
-                end(new Error(`${replica.address.origin}: ${cause.message || cause.code}`, { cause }));
-            });
+        replica.send(attempt, what, body, Math.min(timeoutMs + waitMs, REPEATABLE_MS) + 1_000).then(end, (cause) => {
+            end(new Error(`${replica.address.origin}: ${cause.message || cause.code}`, { cause }));
+        });
     }
 
     /** Returns the cell's answer or refusal. After any other outcome, it plans the next attempt. @param {Attempt} attempt @param {Reply | Error} outcome */

@@ -5,6 +5,7 @@ const { Call } = require('./call.js');
 const { hasCode } = require('./errors.js');
 const { OwnCell } = require('./own-cell.js');
 const { Replica } = require('./replica.js');
+const { Turns } = require('./turns.js');
 
 /**
  * @typedef {object} Timing
@@ -26,6 +27,9 @@ function pathOf(route, name) {
 
 class Cell {
     #replicas;
+    #turns = new Turns();
+    /** Keep-alives never wait behind calls. */
+    keepAlives = new Turns();
     /** Where a call begins. */
     #current = 0;
     /** How long the last answer took. */
@@ -49,7 +53,9 @@ class Cell {
 
     /** @param {string} method @param {string} path @param {Options} options @returns {Promise<import('./index.d.ts').Reply>} */
     async request(method, path, options) {
-        return new Call(this, { method, path, ...this.#encode(path, options) }, options).run();
+        const call = new Call(this, { method, path, ...this.#encode(path, options) }, options);
+        if (options.waitMs || options.isKeepAlive) return call.run();
+        return this.#turns.run(this.settings.timeoutMs + 1, options, () => call.run());
     }
 
     inOrder() {

@@ -4,12 +4,8 @@
 const { stopwatch } = require('./clock.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
-/** Each kind of request has its own connections, so that a keep-alive never waits behind a call. @typedef {'calls' | 'keepAlives' | 'waits'} Lane */
 
 const CELL_ID = 'lockservice-cell-id';
-
-/** More calls at a time wait for a connection, so that load causes no handshakes. */
-const MOST_CONNECTIONS = 16;
 
 /** A proxy may answer by itself, replace the body of an error, or pass on half of a reply. @param {Reply} reply */
 function parsed(reply) {
@@ -49,7 +45,8 @@ class Replica {
     #settings;
     #own;
     #http;
-    #lanes;
+    #agent;
+    /** The time since it has answered anything. */
     silenceMs = stopwatch();
 
     /** @param {URL} address @param {import('./settings.js').Settings} settings @param {import('./own-cell.js').OwnCell} own */
@@ -58,37 +55,19 @@ class Replica {
         this.#settings = settings;
         this.#own = own;
         this.#http = settings.isTls ? require('node:https') : require('node:http');
-        this.#lanes = this.#newLanes();
-    }
-
-    #newLanes() {
-        const agent = (maxSockets = MOST_CONNECTIONS) =>
-            new this.#http.Agent({ keepAlive: true, maxSockets, timeout: 30_000 });
-        return { calls: agent(), keepAlives: agent(), waits: agent(Infinity) };
-    }
-
-    /** A firewall may have dropped all connections. Those of a replica that is only busy stay. @param {number} ms */
-    reconnectIfSilent(ms) {
-        if (this.silenceMs() < ms) return;
-        this.closeIdle();
-        this.#lanes = this.#newLanes();
-        this.silenceMs = stopwatch();
+        this.#agent = new this.#http.Agent({ keepAlive: true, timeout: 30_000 });
     }
 
     closeIdle() {
-        for (const agent of Object.values(this.#lanes)) {
-            Object.values(agent.freeSockets)
-                .flat()
-                .forEach((each) => each?.destroy());
-        }
+        Object.values(this.#agent.freeSockets).forEach((idle) => idle?.forEach((each) => each.destroy()));
     }
 
     /**
      * The answer of another cell is like none. An attempt never keeps the program running: its call does that.
-     * @param {Attempt} attempt @param {Lane} lane @param {import('node:http').RequestOptions} what @param {Buffer} body @param {number} limitMs
+     * @param {Attempt} attempt @param {import('node:http').RequestOptions} what @param {Buffer} body @param {number} limitMs
      */
-    async send(attempt, lane, what, body, limitMs) {
-        const reply = parsed(await this.#exchange(attempt, lane, what, body, limitMs));
+    async send(attempt, what, body, limitMs) {
+        const reply = parsed(await this.#exchange(attempt, what, body, limitMs));
         this.silenceMs = stopwatch();
         const named = String(reply.headers[CELL_ID] ?? '');
         const refusesId = reply.status === 421 && reply.json.code === 'wrong-cell-id';
@@ -99,12 +78,12 @@ class Replica {
     }
 
     /** @type {Replica['send']} */
-    #exchange(attempt, lane, what, body, limitMs) {
+    #exchange(attempt, what, body, limitMs) {
         const { isTls } = this.#settings;
         return new Promise((resolve, reject) => {
             const token = this.#settings.token();
             // Node 18 would try only the first address of a name, which for localhost is often the wrong one.
-            const connection = { agent: this.#lanes[lane], autoSelectFamily: true, ...(isTls && this.#settings.tls()) };
+            const connection = { agent: this.#agent, autoSelectFamily: true, ...(isTls && this.#settings.tls()) };
             const where = { host: this.address.hostname.replace(/[[\]]/g, ''), port: this.address.port };
             const request = (attempt.request = this.#http.request({ ...where, ...what, ...connection }));
             if (token) request.setHeader('authorization', `Bearer ${token}`);

@@ -119,8 +119,9 @@ class Session {
         this.#watchLease();
     }
 
-    async #watchLease() {
-        while (!this.signal.aborted) await pause(Math.min(this.remainingMs(), LOOK_MS), [this.signal], true);
+    #watchLease() {
+        const leftMs = this.remainingMs();
+        if (leftMs > 0) setTimeout(() => this.#watchLease(), Math.min(leftMs, LOOK_MS)).unref();
     }
 
     /** @param {string} method @param {string} path @param {Options} options */
@@ -149,13 +150,20 @@ class Session {
                 waitMs = 0;
             }
             const timing = { waitMs, isPoll: waitMs > 0, isUrgent: failures > 0 };
-            const elapsed = stopwatch();
+            let elapsed = stopwatch();
+            const send = () => {
+                elapsed = stopwatch();
+                return cell.request('POST', `/v1/sessions/${this.id}/keepalive`, {
+                    ...options,
+                    ...timing,
+                    body: { ack, waitMs },
+                });
+            };
             /** @type {{waitedMs?: number, remainingMs: number, events: {seq: number, type: string}[]}} */
             let kept;
             cell.waiting += Math.sign(waitMs);
             try {
-                const path = `/v1/sessions/${this.id}/keepalive`;
-                kept = (await cell.request('POST', path, { ...options, ...timing, body: { ack, waitMs } })).json;
+                kept = (await (timing.isPoll ? send() : cell.keepAlives.run(Infinity, options, send))).json;
             } catch (error) {
                 if (hasCode(error, 'session-expired')) this.lose('the cell has ended it');
                 failures++;

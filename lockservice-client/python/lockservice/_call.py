@@ -7,7 +7,7 @@ import json
 import os
 import ssl
 import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from queue import Empty, SimpleQueue
@@ -16,7 +16,7 @@ from typing import Any
 from ._clock import Stopwatch, backoff
 from ._connections import Attempt, NotSent
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
-from ._replicas import Lane, Replicas, Response, log
+from ._replicas import Replicas, Response, log
 
 # On a quick line, an attempt is late after this time.
 _LATE_SECONDS = 0.3
@@ -49,7 +49,7 @@ class Timing:
 
 
 class Call:
-    """Each attempt has a thread. One that is late goes on beside the next, so a slow line only costs its own time."""
+    """An attempt that is late goes on in a thread beside the next, so a slow line only costs its own time."""
 
     def __init__(
         self, replicas: Replicas, method: str, path: str, body: Any, headers: Mapping[str, str] | None, timing: Timing
@@ -100,12 +100,16 @@ class Call:
 
     def _ask(self) -> None:
         now, count = self._now(), len(self._order)
-        for attempt in self._open:
+        for attempt, index in self._open.items():
+            replica = self._replicas.all[index]
             if attempt.progress and attempt.progress.elapsed() < self._again:
                 self._due = now + self._patience
                 return
             if attempt.started.elapsed() >= self._hold + 3 * self._again:
-                self._replicas.own.missed(attempt.address)
+                self._replicas.own.missed(replica.address)
+            elif replica.silence.elapsed() < self._again:
+                # It answers other calls, so it is only busy.
+                self._not_before[index] = now + self._again
         # Any majority has a replica that serves, if the cell does.
         together = count // 2 + 1 if self._timing.is_keep_alive and (self._timing.is_urgent or self._open) else 1
         chosen = [each for each in self._order if self._not_before[each] <= now][:together]
@@ -116,37 +120,40 @@ class Call:
             self._order.remove(index)
             self._order.append(index)
             self._not_before[index] = now + self._hold + self._again
-            self._start(index)
+            self._start(index, is_alone=len(chosen) == 1 and not self._open)
         self._asks = not self._timing.is_poll
         self._due = now + self._hold + self._patience
         if len(self._open) > 1 and not self._timing.is_keep_alive:
             self._patience = min(2 * self._patience, self._timing.timeout / 6)
 
-    def _start(self, index: int) -> None:
+    def _start(self, index: int, is_alone: bool) -> None:
         timing, replica = self._timing, self._replicas.all[index]
-        if index in self._open.values():
-            replica.reconnect_if_silent(self._again)
-        attempt = Attempt(replica.address, timing.timeout + timing.wait + 1)
+        if index in self._open.values() and replica.silence.elapsed() >= self._again:
+            # A firewall may have dropped all connections.
+            replica.close_idle()
+        brief = min(self._hold + self._patience, self._deadline - self._now())
+        attempt = Attempt(timing.timeout + timing.wait + 1, brief if is_alone else 0, 3 * self._again)
         self._open[attempt] = index
-        lane = Lane.WAITS if timing.wait else Lane.KEEP_ALIVES if timing.is_keep_alive else Lane.CALLS
         # A replica without a leader must say so before the call ends.
         left = timing.timeout if timing.is_poll else min(timing.timeout, self._deadline - self._now())
         headers = {"Lockservice-Timeout-Ms": str(max(1, min(60_000, int(left * 750)))), **self._headers}
 
-        def send() -> None:
+        def send() -> Iterator[None]:
+            outcome: Response | Exception
             try:
-                response = self._replicas.send(index, lane, attempt, self._method, self._path, self._body, headers)
+                outcome = yield from self._replicas.send(index, attempt, self._method, self._path, self._body, headers)
             except Exception as error:
-                self._outcomes.put((attempt, error))
-            else:
-                self._outcomes.put((attempt, response))
+                outcome = error
+            self._outcomes.put((attempt, outcome))
 
-        try:
-            threading.Thread(target=send, name="lockservice-attempt", daemon=True).start()
-        except RuntimeError:
-            # Some versions of Python start no thread while they exit.
-            attempt.limit = timing.wait + left / min(3, len(self._order))
-            send()
+        steps = send()
+        for _ in steps:
+            try:
+                threading.Thread(target=list, args=(steps,), name="lockservice-attempt", daemon=True).start()
+                return
+            except RuntimeError:
+                # Some versions of Python start no thread while they exit.
+                attempt.limit = timing.wait + left / min(3, len(self._order))
 
     def _judge(self, attempt: Attempt, outcome: Response | Exception) -> Response | None:
         """Returns the cell's answer or raises its refusal. After any other outcome, it plans the next attempt."""

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import http.client
 import os
-import threading
+import selectors
+import socket
 from collections import deque
+from collections.abc import Generator
 from contextlib import suppress
 from dataclasses import dataclass, field
 
@@ -14,6 +16,11 @@ from ._settings import Address, Identity
 
 # Replicas and proxies close a connection that is idle for longer.
 _IDLE_SECONDS = 30
+
+# A body up to this size arrives in one piece.
+_SMALL_BYTES = 1_000
+
+_Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
 class NotSent(OSError):
@@ -24,8 +31,10 @@ class NotSent(OSError):
 class Attempt:
     """What a call and the thread of one of its attempts tell each other."""
 
-    address: Address
     limit: float
+    # How long the caller's thread can wait for the reply to begin, and then for each of its parts.
+    brief: float
+    stall: float
     started: Stopwatch = field(default_factory=Stopwatch)
     is_sent: bool = False
     is_wanted: bool = True
@@ -37,58 +46,58 @@ class Attempt:
 
 
 class Connections:
-    """Up to `most` connections, which are kept for the next request. A fork leaves no mutex of them locked."""
+    """Keeps idle connections for the next request. It needs no mutex, which a fork could leave locked."""
 
-    def __init__(self, identity: Identity, most: int) -> None:
+    def __init__(self, address: Address, identity: Identity) -> None:
+        self.address = address
+        # The time since the replica has answered anything.
+        self.silence = Stopwatch()
         self._identity = identity
-        self._most = most
         self._idle: deque[tuple[http.client.HTTPConnection, Stopwatch, int]] = deque()
-        self._turns_by_process: dict[int, threading.Semaphore] = {}
         self._is_closed = False
 
     def exchange(
         self, attempt: Attempt, method: str, path: str, body: bytes | None, headers: dict[str, str]
-    ) -> tuple[int, http.client.HTTPMessage, bytes]:
-        turns = self._turns_by_process.setdefault(os.getpid(), threading.Semaphore(self._most))
-        if not turns.acquire(timeout=attempt.left()):
-            raise NotSent("all connections are busy")
-        try:
-            if attempt.is_wanted:
-                connection = self._take(_IDLE_SECONDS) or self._connect(attempt)
-                # A call first withdraws its attempts, and then looks which were sent. So this order leaves no gap.
-                attempt.is_sent = True
-                if attempt.is_wanted:
-                    return self._exchange(connection, attempt, method, path, body, headers)
-                self._keep(connection)
+    ) -> Generator[None, None, tuple[int, http.client.HTTPMessage, bytes]]:
+        """Yields before it may wait for long. Only the rest needs a thread, which doubles the cost of a call."""
+        connection = self._take(_IDLE_SECONDS)
+        is_quick = connection is not None and attempt.brief > 0 and len(body or b"") <= _SMALL_BYTES
+        if not is_quick:
+            yield
+        connection = connection or self._connect(attempt.left())
+        # A call first withdraws its attempts, and then looks which were sent. So this order leaves no gap.
+        attempt.is_sent = True
+        if not attempt.is_wanted:
+            self._keep(connection)
             raise NotSent("the call has ended")
-        finally:
-            turns.release()
-
-    def _exchange(
-        self,
-        connection: http.client.HTTPConnection,
-        attempt: Attempt,
-        method: str,
-        path: str,
-        body: bytes | None,
-        headers: dict[str, str],
-    ) -> tuple[int, http.client.HTTPMessage, bytes]:
         try:
-            connection.sock.settimeout(attempt.left())
+            line = connection.sock
+            line.settimeout(attempt.stall if is_quick else attempt.left())
             # A replica can refuse a large body before all of it is sent. Its reply says why.
             with suppress(BrokenPipeError, ConnectionResetError):
                 connection.request(method, path, body, headers)
+            if is_quick and not _is_readable(line, attempt.brief):
+                line.settimeout(attempt.left())
+                yield
             with connection.getresponse() as reply:
+                if reply.length is None or reply.length > _SMALL_BYTES:
+                    line.settimeout(attempt.left())
+                    yield
                 content = bytearray()
                 while part := reply.read1(65_536):
                     content += part
                     attempt.progress = Stopwatch()
                 if reply.length:
                     raise http.client.IncompleteRead(bytes(content), reply.length)
-        except BaseException:
+        except BaseException as error:
             connection.close()
+            if not isinstance(error, socket.timeout):
+                # The idle ones are probably broken too, and each would cost an attempt.
+                self.close_idle()
             raise
-        # The certificate of a connection may have ended. A new one reads the renewed files.
+        if reply.status == 401:
+            # The certificate of the connections may have ended. A new one reads the renewed files.
+            self.close_idle()
         if reply.will_close or reply.status == 401:
             connection.close()
         else:
@@ -110,13 +119,13 @@ class Connections:
                 connection.close()
         return None
 
-    def _connect(self, attempt: Attempt) -> http.client.HTTPConnection:
-        tls, host, port = attempt.address
+    def _connect(self, timeout: float) -> http.client.HTTPConnection:
+        tls, host, port = self.address
         try:
             connection = (
-                http.client.HTTPSConnection(host, port, timeout=attempt.left(), context=self._identity.tls())
+                http.client.HTTPSConnection(host, port, timeout=timeout, context=self._identity.tls())
                 if tls
-                else http.client.HTTPConnection(host, port, timeout=attempt.left())
+                else http.client.HTTPConnection(host, port, timeout=timeout)
             )
             connection.connect()
         except OSError as error:
@@ -129,3 +138,9 @@ class Connections:
     def close(self) -> None:
         self._is_closed = True
         self.close_idle()
+
+
+def _is_readable(line: socket.socket, timeout: float) -> bool:
+    with _Selector() as selector:
+        selector.register(line, selectors.EVENT_READ)
+        return bool(selector.select(timeout))

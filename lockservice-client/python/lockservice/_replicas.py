@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import logging
-import socket
-import sys
+from collections.abc import Generator
 from dataclasses import dataclass
 from email.message import Message
-from enum import Enum
 from typing import Any
 
 from ._clock import Stopwatch
@@ -19,17 +16,6 @@ from ._own_cell import OwnCell
 from ._settings import Address, Identity
 
 log = logging.getLogger("lockservice")
-
-# More calls at a time wait for a connection, so that load causes no handshakes.
-_MOST_CONNECTIONS = 16
-
-
-class Lane(Enum):
-    """Each kind of request has its own connections, so that a keep-alive never waits behind a call."""
-
-    CALLS = 1
-    KEEP_ALIVES = 2
-    WAITS = 3
 
 
 @dataclass(frozen=True)
@@ -44,40 +30,11 @@ class Response:
         return json.loads(self.body)
 
 
-class Replica:
-    """The connections to one address."""
-
-    def __init__(self, address: Address, identity: Identity) -> None:
-        self.address = address
-        self._identity = identity
-        self._begin()
-
-    def _begin(self) -> None:
-        self.silence = Stopwatch()
-        self.lanes = {
-            each: Connections(self._identity, sys.maxsize if each is Lane.WAITS else _MOST_CONNECTIONS) for each in Lane
-        }
-
-    def reconnect_if_silent(self, seconds: float) -> None:
-        """A firewall may have dropped all connections. Those of a replica that is only busy stay."""
-        if self.silence.elapsed() >= seconds:
-            self.close()
-            self._begin()
-
-    def close_idle(self) -> None:
-        for each in self.lanes.values():
-            each.close_idle()
-
-    def close(self) -> None:
-        for each in self.lanes.values():
-            each.close()
-
-
 class Replicas:
     """What all calls of a client share."""
 
     def __init__(self, addresses: list[Address], identity: Identity, cell_id: str) -> None:
-        self.all = [Replica(each, identity) for each in addresses]
+        self.all = [Connections(each, identity) for each in addresses]
         self.own = OwnCell(addresses, cell_id)
         # Where a call begins, and how many seconds the last answer took.
         self.current = 0
@@ -88,30 +45,21 @@ class Replicas:
     def send(
         self,
         index: int,
-        lane: Lane,
         attempt: Attempt,
         method: str,
         path: str,
         body: bytes | None,
         given: dict[str, str],
-    ) -> Response:
+    ) -> Generator[None, None, Response]:
         replica, headers = self.all[index], dict(given)
         if cell_id := self.own.id:
             headers.setdefault("Lockservice-Cell-Id", cell_id)
         if token := self._identity.token():
             headers["Authorization"] = f"Bearer {token}"
-        try:
-            response = Response(*replica.lanes[lane].exchange(attempt, method, path, body, headers))
-        except (OSError, http.client.HTTPException) as error:
-            if not isinstance(error, (NotSent, socket.timeout)):
-                # The idle ones are probably broken too, and each would cost an attempt.
-                replica.close_idle()
-            raise
+        response = Response(*(yield from replica.exchange(attempt, method, path, body, headers)))
         if not _is_of_a_replica(response):
             raise OSError(f"status {response.status} came from something else than a replica; check http or https")
         replica.silence = Stopwatch()
-        if response.status == 401:
-            replica.close_idle()
         named = response.headers.get("Lockservice-Cell-Id", "")
         refuses_id = response.status == 421 and response.json()["code"] == "wrong-cell-id"
         if not self.own.accepts(replica.address, named, response.status, refuses_id):

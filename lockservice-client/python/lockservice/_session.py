@@ -10,10 +10,11 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Collection, Mapping
+from contextlib import nullcontext
 from typing import Any
 
 from ._call import Timing
-from ._cell import Cell
+from ._cell import Cell, Turns
 from ._clock import Stopwatch, backoff
 from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
 from ._replicas import Response, log
@@ -46,6 +47,8 @@ class Sessions:
         self._name = name
         self.lease = lease
         self.waiting: set[Session] = set()
+        # Keep-alives never wait behind calls.
+        self.turns = Turns()
 
     def check_open(self) -> None:
         if self.closed.is_set():
@@ -202,9 +205,10 @@ class Session:
                 waiting.add(self)
             fields = {"ack": ack, "waitMs": int(wait * 1000)}
             timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, is_urgent=failures > 0)
-            path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
             try:
-                kept = self._cell.request("POST", path, fields, None, timing, lambda: self._is_over).json()
+                with nullcontext() if wait else self._client.turns.one(self._lease):
+                    path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
+                    kept = self._cell.request("POST", path, fields, None, timing, lambda: self._is_over).json()
             except SessionExpired:
                 self._end("the cell has ended it")
                 return

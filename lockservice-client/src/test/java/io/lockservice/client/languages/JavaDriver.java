@@ -155,7 +155,8 @@ final class JavaDriver {
 
     private void many(String prefix, int count) {
         IntStream.range(0, count)
-                .mapToObj(each -> CompletableFuture.runAsync(() -> keep(prefix + each), work -> new Thread(work).start()))
+                .mapToObj(
+                        each -> CompletableFuture.runAsync(() -> keep(prefix + each), work -> new Thread(work).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
     }

@@ -47,23 +47,24 @@ final class Team implements AutoCloseable {
     /** Gives each program all its parts. With {@code looks}, its holder says when it is told to stop. */
     void begin(boolean looks) throws Exception {
         register("first");
-        drivers.each(driver -> {
+        // One at a time, because dozens of programs that start at once would starve the replicas of a small machine.
+        for (Driver driver : drivers.all()) {
             write(driver, "first");
-            send(Operation.put("/v1/locks" + name(driver, "queue")).header("Lockservice-Session", rival));
-            work(driver, "lock", looks);
-            work(driver, "queue", false);
-            driver.send("elect", name(driver, "election"));
-            driver.send("register", service, driver.language.toString());
             driver.send("watch", name(driver, "file"));
-            driver.send("follow", service);
-            awaitWork(driver, "lock");
-            driver.await("leads (\\d+)", 0);
             driver.awaitLine("seen first");
+            driver.send("follow", service);
             driver.awaitLine("follows first");
+            work(driver, "lock", looks);
+            awaitWork(driver, "lock");
+            driver.send("elect", name(driver, "election"));
+            driver.await("leads (\\d+)", 0);
+            send(Operation.put("/v1/locks" + name(driver, "queue")).header("Lockservice-Session", rival));
+            work(driver, "queue", false);
+            driver.send("register", service, driver.language.toString());
             ScenariosTest.until(
                     "it has all its parts", () -> !sessionsOf(driver).contains(""));
             sessions.put(driver, sessionsOf(driver));
-        });
+        }
     }
 
     String name(Driver driver, String leaf) {
