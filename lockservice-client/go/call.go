@@ -52,6 +52,7 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 		return nil, err
 	}
 	orDefault(&r.timeout, c.options.Timeout)
+	r.timeout = shorter(r.timeout, repeatable)
 	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true}
 	k.notBefore, k.open = map[*replica]time.Duration{}, map[*attempt]bool{}
 	k.ended, k.over = make(chan *attempt), make(chan struct{})
@@ -148,15 +149,19 @@ func (k *call) ask() {
 		together += len(k.order) / 2
 	}
 	var chosen, others []*replica
-	k.due = k.deadline
+	k.due = now + k.patience
 	for _, each := range k.order {
-		if k.notBefore[each] <= now && len(chosen) < together {
+		asked := map[*replica]bool{}
+		for a := range k.open {
+			asked[a.replica] = true
+		}
+		// One repeated attempt at a time gets past a dead connection. More would use up sockets in an outage.
+		if k.notBefore[each] <= now && len(chosen) < together && (!asked[each] || len(asked) == len(k.open)) {
 			chosen = append(chosen, each)
-			k.start(each)
+			k.start(each, asked[each])
 			k.notBefore[each] = now + k.hold + k.again
 		} else {
 			others = append(others, each)
-			k.due = shorter(k.due, k.notBefore[each])
 		}
 	}
 	if len(chosen) > 0 {
@@ -167,19 +172,27 @@ func (k *call) ask() {
 	}
 }
 
-func (k *call) start(at *replica) {
-	if k.notBefore[at] > 0 && since(*at.heard.Load()) >= k.again {
+func (k *call) start(at *replica, isRepeated bool) {
+	left := k.deadline - since(k.started)
+	if k.isPoll {
+		left = k.timeout + k.Wait
+	}
+	limit := left + time.Second
+	if isRepeated {
+		grown := longer(2*k.again, since(k.started))
+		if k.isKeepAlive {
+			grown = 2 * k.again
+		}
+		limit = shorter(limit, k.hold+grown)
+	}
+	if isRepeated && since(*at.heard.Load()) >= k.again {
 		// A firewall may have dropped all connections.
 		at.transport.CloseIdleConnections()
 	}
-	left := k.timeout
-	if !k.isPoll {
-		left = shorter(left, k.deadline-since(k.started))
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), k.timeout+k.Wait+time.Second)
+	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), dialLimit{}, limit), limit)
 	request := k.template.Clone(ctx)
 	// A replica without a leader must say so before the call ends.
-	serverMs := longer(time.Millisecond, shorter(left*3/4, time.Minute)).Milliseconds()
+	serverMs := longer(time.Millisecond, shorter(shorter(left, k.timeout)*3/4, time.Minute)).Milliseconds()
 	request.Header.Set("Lockservice-Timeout-Ms", strconv.FormatInt(serverMs, 10))
 	a := &attempt{replica: at, started: time.Now(), cancel: cancel}
 	k.open[a] = true
@@ -198,9 +211,14 @@ func (k *call) isFinal(a *attempt) bool {
 	delete(k.open, a)
 	refusal, _ := a.err.(*Error)
 	pause, isRejected := time.Duration(0), false
-	switch k.last = a.err; {
-	case a.response == nil:
+	if a.response != nil {
+		k.last = a.err
+	} else if !errors.Is(a.err, context.DeadlineExceeded) {
+		// A timeout tells less than any other failure, and must not look like the end of the caller's context.
 		k.last = fmt.Errorf("%s: %w", a.replica.address, a.err)
+	}
+	switch {
+	case a.response == nil:
 		k.mayBeDone = k.mayBeDone || k.isWrite && a.isSent.Load()
 		isRejected = errors.As(a.err, &x509.UnknownAuthorityError{}) || errors.As(a.err, &x509.HostnameError{})
 	case a.response.Status == http.StatusUnauthorized:

@@ -129,6 +129,8 @@ func prepare(r Request) (*http.Request, error) {
 		header[http.CanonicalHeaderKey(name)] = values
 	}
 	body, isRaw := r.Body.([]byte)
+	// A late attempt may read it after the call has returned.
+	body = append([]byte(nil), body...)
 	if r.Body != nil && !isRaw {
 		var err error
 		if body, err = json.Marshal(r.Body); err != nil {

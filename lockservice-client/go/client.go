@@ -24,7 +24,7 @@ type Client struct {
 	stop context.CancelFunc
 	// sessions has each *Session that the cell may still have.
 	sessions sync.Map
-	// waiting counts the keep-alives that wait at the cell.
+	// waiting counts the sessions outside a queue whose keep-alive waits at the cell.
 	waiting atomic.Int32
 }
 
@@ -76,7 +76,7 @@ func (c *Client) Close() error {
 		case <-ctx.Done():
 			// If the work does not stop, the lease runs out.
 			for _, each := range open {
-				each.loseNow("its work has not stopped")
+				each.stopKeeping()
 			}
 			return ErrOutcomeUnknown.because(fmt.Errorf("session %s is not closed yet", s.ID))
 		}

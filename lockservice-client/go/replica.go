@@ -56,9 +56,12 @@ func newReplica(c *cell, index int) *replica {
 	return r
 }
 
+// dialLimit is the key under which the context of a request has the time for its connection.
+type dialLimit struct{}
+
 // dial goes on when its request has ended, because the next one can use the connection.
-func (r *replica) dial(_ context.Context, network, address string) (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: longer(r.cell.options.Timeout, r.cell.options.Lease)}
+func (r *replica) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	dialer := &net.Dialer{Timeout: ctx.Value(dialLimit{}).(time.Duration)}
 	if !strings.HasPrefix(r.address, "https") {
 		return dialer.Dial(network, address)
 	}

@@ -30,14 +30,15 @@ type Session struct {
 
 	client *Client
 	// kept ends with the keep-alives. ctx also ends with the client, which tells the work to stop.
-	kept, ctx context.Context
-	end       context.CancelFunc
-	isQueued  atomic.Bool
-	queued    chan struct{}
-	renewed   chan struct{}
-	granted   chan struct{}
-	closing   sync.Once
-	deleted   chan struct{}
+	kept, ctx        context.Context
+	end, stopKeeping context.CancelFunc
+	hasEnded         atomic.Bool
+	isQueued         atomic.Bool
+	queued           chan struct{}
+	renewed          chan struct{}
+	granted          chan struct{}
+	closing          sync.Once
+	deleted          chan struct{}
 
 	mutex   sync.Mutex
 	sent    time.Time
@@ -112,9 +113,13 @@ func (c *Client) openInCell(name string) (*Session, error) {
 	}
 	s := &Session{ID: opened.Session, client: c, deleted: make(chan struct{})}
 	s.renewed, s.granted, s.queued = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
-	kept, stopKeeping := context.WithCancel(context.Background())
+	s.kept, s.stopKeeping = context.WithCancel(context.Background())
 	told, tell := context.WithCancel(c.ctx)
-	s.kept, s.ctx, s.end = kept, told, func() { stopKeeping(); tell() }
+	s.ctx, s.end = told, func() {
+		s.hasEnded.Store(true)
+		s.stopKeeping()
+		tell()
+	}
 	s.trust(sent, lease.Milliseconds())
 	c.sessions.Store(s, nil)
 	if c.ctx.Err() != nil {
@@ -218,8 +223,9 @@ func (s *Session) keepAlive() {
 	var ack int64
 	for failures := 0; s.kept.Err() == nil; {
 		r := Request{Method: "POST", Path: "/v1/sessions/" + s.ID + "/keepalive", timeout: options.Lease}
+		var counted int32
 		if r.isKeepAlive, r.isUrgent = true, failures > 0; !r.isUrgent {
-			r.Wait = s.waitOfKeepAlive()
+			r.Wait, counted = s.waitOfKeepAlive()
 		}
 		r.isPoll, r.Body = r.Wait > 0, map[string]int64{"ack": ack, "waitMs": r.Wait.Milliseconds()}
 		if !r.isPoll && !s.client.cell.keepAlives.take(s.kept, options.Lease) {
@@ -227,9 +233,7 @@ func (s *Session) keepAlive() {
 		}
 		sent := time.Now()
 		kept, err := decode[keptAlive](s.client.cell.do(s.kept, r))
-		if r.isPoll {
-			s.client.waiting.Add(-1)
-		} else {
+		if s.client.waiting.Add(-counted); !r.isPoll {
 			s.client.cell.keepAlives.giveBack()
 		}
 		if errors.Is(err, ErrSessionExpired) {
@@ -263,15 +267,18 @@ func (s *Session) keepAlive() {
 }
 
 // waitOfKeepAlive says how long the next one may wait at the cell, and counts it. If too many do, it waits here.
-func (s *Session) waitOfKeepAlive() time.Duration {
+func (s *Session) waitOfKeepAlive() (wait time.Duration, counted int32) {
 	c := s.client
-	wait := shorter(c.cell.options.Lease/4, longestWait)
+	wait = shorter(c.cell.options.Lease/4, longestWait)
 	spare := s.lease() - time.Duration(c.cell.roundTrip.Load()) - c.cell.options.Lease/2
 	if spare <= 0 {
-		return 0
+		return 0, 0
 	}
-	if c.waiting.Add(1) <= mostWaiting || s.isQueued.Load() {
-		return wait
+	if s.isQueued.Load() {
+		return wait, 0
+	}
+	if c.waiting.Add(1) <= mostWaiting {
+		return wait, 1
 	}
 	c.waiting.Add(-1)
 	timer := time.NewTimer(shorter(wait, spare))
@@ -281,7 +288,7 @@ func (s *Session) waitOfKeepAlive() time.Duration {
 	case <-s.queued:
 	case <-s.kept.Done():
 	}
-	return 0
+	return 0, 0
 }
 
 func notify(waiter chan<- struct{}) {
@@ -299,7 +306,7 @@ func (s *Session) loseNow(why string) {
 
 // lose needs the mutex.
 func (s *Session) lose(why string) {
-	if s.kept.Err() == nil {
+	if !s.hasEnded.Load() {
 		s.loss = why
 		s.end()
 		// The program's function may be slow.

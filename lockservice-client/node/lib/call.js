@@ -59,7 +59,8 @@ class Call {
      * @param {import('./cell.js').Options} options
      */
     constructor(cell, request, options) {
-        const { waitMs = 0, timeoutMs = cell.settings.timeoutMs, isPoll, isKeepAlive } = options;
+        const { waitMs = 0, isPoll, isKeepAlive } = options;
+        const timeoutMs = Math.min(options.timeoutMs ?? cell.settings.timeoutMs, REPEATABLE_MS);
         this.#cell = cell;
         this.#request = request;
         this.#options = { ...options, waitMs, timeoutMs };
@@ -109,34 +110,42 @@ class Call {
         }
         // Any majority has a replica that serves, if the cell does.
         const together = isKeepAlive && (isUrgent || this.#open.size > 0) ? (this.#order.length >> 1) + 1 : 1;
-        const chosen = this.#order.filter((each) => (this.#notBeforeMs.get(each) ?? 0) <= nowMs).slice(0, together);
-        if (chosen.length === 0) return void (this.#dueMs = Math.min(...this.#notBeforeMs.values()));
-        for (const each of chosen) {
-            this.#start(each);
+        /** @type {Replica[]} */
+        const chosen = [];
+        for (const each of this.#order.filter((each) => (this.#notBeforeMs.get(each) ?? 0) <= nowMs)) {
+            const asked = new Set([...this.#open].map((attempt) => attempt.replica));
+            // One repeated attempt at a time gets past a dead connection. More would use up sockets in an outage.
+            if (chosen.length === together || (asked.has(each) && asked.size < this.#open.size)) continue;
+            chosen.push(each);
+            this.#start(each, asked.has(each));
             this.#notBeforeMs.set(each, nowMs + this.#holdMs + this.#againMs);
         }
+        if (chosen.length === 0) return void (this.#dueMs = nowMs + this.#patienceMs);
         this.#order = [...this.#order.filter((each) => !chosen.includes(each)), ...chosen];
         this.#asks = !isPoll;
         this.#dueMs = nowMs + this.#holdMs + this.#patienceMs;
         if (this.#open.size > 1 && !isKeepAlive) this.#patienceMs = Math.min(2 * this.#patienceMs, timeoutMs / 6);
     }
 
-    /** @param {Replica} replica */
-    #start(replica) {
-        const { waitMs, timeoutMs, isPoll } = this.#options;
+    /** @param {Replica} replica @param {boolean} isRepeated */
+    #start(replica, isRepeated) {
+        const { waitMs, timeoutMs, isPoll, isKeepAlive } = this.#options;
         const { body, ...what } = this.#request;
         // A firewall may have dropped all connections.
-        if (this.#notBeforeMs.has(replica) && replica.silenceMs() >= this.#againMs) replica.closeIdle();
+        if (isRepeated && replica.silenceMs() >= this.#againMs) replica.closeIdle();
+        const leftMs = isPoll ? timeoutMs + waitMs : this.#deadlineMs - this.#nowMs();
+        const repeatedMs = this.#holdMs + Math.max(2 * this.#againMs, isKeepAlive ? 0 : this.#nowMs());
+        const limitMs = Math.min(leftMs + 1_000, isRepeated ? repeatedMs : Infinity);
         // A replica without a leader must say so before the call ends.
-        const leftMs = isPoll ? timeoutMs : Math.min(timeoutMs, this.#deadlineMs - this.#nowMs());
-        what.headers['lockservice-timeout-ms'] = String(Math.max(1, Math.min(60_000, Math.floor(leftMs * 0.75))));
+        const serverMs = Math.min(60_000, Math.floor(Math.min(leftMs, timeoutMs) * 0.75));
+        what.headers['lockservice-timeout-ms'] = String(Math.max(1, serverMs));
         const attempt = new Attempt(replica);
         this.#open.add(attempt);
         const end = (/** @type {Reply | Error} */ outcome) => {
             this.#outcomes.push([attempt, outcome]);
             this.#woken.abort(attempt);
         };
-        replica.send(attempt, what, body, Math.min(timeoutMs + waitMs, REPEATABLE_MS) + 1_000).then(end, (cause) => {
+        replica.send(attempt, what, body, limitMs).then(end, (cause) => {
             end(new Error(`${replica.address.origin}: ${cause.message || cause.code}`, { cause }));
         });
     }
@@ -145,7 +154,8 @@ class Call {
     #judge(attempt, outcome) {
         this.#open.delete(attempt);
         if (outcome instanceof Error) {
-            this.#last = outcome;
+            // That an attempt has run out of time tells less than any other failure.
+            if (!attempt.isTimedOut) this.#last = outcome;
             this.#mayBeDone ||= this.#isWrite && attempt.isSent;
             return this.#retry(attempt.replica, 0, attempt.isRejected);
         }

@@ -35,7 +35,7 @@ class Cell {
     /** How long the last answer took. */
     roundTripMs = 0;
     wasAccepted = false;
-    /** How many keep-alives wait at the cell. */
+    /** How many sessions outside a queue have a keep-alive that waits at the cell. */
     waiting = 0;
 
     /** @param {import('./settings.js').Settings} settings */

@@ -305,7 +305,7 @@ class Client {
         await Promise.race([Promise.allSettled([...ends, ...this.#work]), late]);
         done.abort();
         // If the work does not stop, the lease runs out.
-        this.#sessions.forEach((each) => each.lose('its work has not stopped'));
+        this.#sessions.forEach((each) => each.unkept.abort());
         this.#cell.closeIdle();
     }
 }

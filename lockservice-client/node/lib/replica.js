@@ -23,6 +23,7 @@ function parsed(reply) {
 class Attempt {
     elapsed = stopwatch();
     isSent = false;
+    isTimedOut = false;
     /** Whether the replica's certificate was refused. */
     isRejected = false;
     /** The time since the last part of the reply. */
@@ -88,7 +89,10 @@ class Replica {
             const request = (attempt.request = this.#http.request({ ...where, ...what, ...connection }));
             if (token) request.setHeader('authorization', `Bearer ${token}`);
             if (this.#own.id && !request.hasHeader(CELL_ID)) request.setHeader(CELL_ID, this.#own.id);
-            const timer = setTimeout(() => request.destroy(new Error('no answer in time')), limitMs).unref();
+            const timer = setTimeout(() => {
+                attempt.isTimedOut = true;
+                attempt.withdraw(true);
+            }, limitMs).unref();
             request.on('socket', (socket) => {
                 socket.unref();
                 if (socket.connecting) socket.once(isTls ? 'secureConnect' : 'connect', () => (attempt.isSent = true));

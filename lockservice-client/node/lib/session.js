@@ -43,6 +43,8 @@ class Session {
     #closed;
     /** Aborts when it enters a queue. */
     #queued = new AbortController();
+    /** Aborting it stops the keep-alives, so that the lease runs out. */
+    unkept = new AbortController();
     wasGranted = false;
     /** Why it has ended, unless the program has closed it. */
     loss = '';
@@ -142,7 +144,7 @@ class Session {
         const cell = this.#cell;
         const { leaseMs, log } = cell.settings;
         const options = { timeoutMs: leaseMs, isKeepAlive: true, isBackground: true, signal: this.signal };
-        for (let ack = 0, failures = 0; !this.signal.aborted;) {
+        for (let ack = 0, failures = 0; !this.signal.aborted && !this.unkept.signal.aborted;) {
             const spareMs = this.remainingMs() - cell.roundTripMs - leaseMs / 2;
             let waitMs = spareMs > 0 && failures === 0 ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
             if (waitMs > 0 && cell.waiting >= MOST_WAITING && !this.#queued.signal.aborted) {
@@ -161,7 +163,8 @@ class Session {
             };
             /** @type {{waitedMs?: number, remainingMs: number, events: {seq: number, type: string}[]}} */
             let kept;
-            cell.waiting += Math.sign(waitMs);
+            const counted = Number(timing.isPoll && !this.#queued.signal.aborted);
+            cell.waiting += counted;
             try {
                 kept = (await (timing.isPoll ? send() : cell.keepAlives.run(Infinity, options, send))).json;
             } catch (error) {
@@ -172,7 +175,7 @@ class Session {
                 await pause(Math.min(backoffMs(4), leaseMs / 24), [this.signal], true);
                 continue;
             } finally {
-                cell.waiting -= Math.sign(waitMs);
+                cell.waiting -= counted;
             }
             failures = 0;
             for (const { seq, type } of kept.events) {

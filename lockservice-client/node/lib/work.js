@@ -49,7 +49,8 @@ class Work {
         const lock = lockOf(this.acquired, this.#watched(ended), () => (this.isTold = true));
         // Work may wait only for the signal of its lock, and Node would take that for the end.
         (async () => {
-            while (!session.signal.aborted) await pause(Infinity, [session.signal]);
+            const ends = [session.signal, session.unkept.signal];
+            while (!ends.some((each) => each.aborted)) await pause(Infinity, ends);
         })();
         const result = await Promise.resolve(lock)
             .then(work)

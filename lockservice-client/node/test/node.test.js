@@ -84,6 +84,11 @@ test('a block fails only if its work has not noticed the loss', async () => {
     );
 });
 
+test('work that closes its own client ends as a success', async () => {
+    const client = new Client({ leaseMs: 600_000, timeoutMs: 3_000 });
+    assert.equal(await client.withLock('/ls/local/node/closing', () => client.close().then(() => 'done')), 'done');
+});
+
 test('bad settings fail at once and show no secret', async () => {
     for (const cell of [
         '',

@@ -9,7 +9,7 @@ import ssl
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from queue import Empty, SimpleQueue
 from typing import Any
 
@@ -54,6 +54,7 @@ class Call:
     def __init__(
         self, replicas: Replicas, method: str, path: str, body: Any, headers: Mapping[str, str] | None, timing: Timing
     ) -> None:
+        timing = replace(timing, timeout=min(timing.timeout, _REPEATABLE_SECONDS))
         self._replicas, self._method, self._path, self._timing = replicas, method, path, timing
         self._headers = {name.title(): value for name, value in (headers or {}).items()}
         if body is not None and not isinstance(body, bytes):
@@ -112,15 +113,19 @@ class Call:
                 self._not_before[index] = now + self._again
         # Any majority has a replica that serves, if the cell does.
         together = count // 2 + 1 if self._timing.is_keep_alive and (self._timing.is_urgent or self._open) else 1
-        chosen = [each for each in self._order if self._not_before[each] <= now][:together]
+        self._due = now + self._patience
+        chosen: list[int] = []
+        for index in [each for each in self._order if self._not_before[each] <= now]:
+            # One repeated attempt at a time gets past a dead connection. More would use up sockets in an outage.
+            asked = list(self._open.values())
+            if len(chosen) < together and (index not in asked or len(set(asked)) == len(asked)):
+                chosen.append(index)
+                self._order.remove(index)
+                self._order.append(index)
+                self._not_before[index] = now + self._hold + self._again
+                self._start(index, is_alone=together == 1 and not asked)
         if not chosen:
-            self._due = min(self._not_before)
             return
-        for index in chosen:
-            self._order.remove(index)
-            self._order.append(index)
-            self._not_before[index] = now + self._hold + self._again
-            self._start(index, is_alone=len(chosen) == 1 and not self._open)
         self._asks = not self._timing.is_poll
         self._due = now + self._hold + self._patience
         if len(self._open) > 1 and not self._timing.is_keep_alive:
@@ -128,14 +133,18 @@ class Call:
 
     def _start(self, index: int, is_alone: bool) -> None:
         timing, replica = self._timing, self._replicas.all[index]
-        if index in self._open.values() and replica.silence.elapsed() >= self._again:
-            # A firewall may have dropped all connections.
-            replica.close_idle()
+        left = timing.timeout + timing.wait if timing.is_poll else self._deadline - self._now()
+        limit = left + 1
+        if index in self._open.values():
+            limit = min(limit, self._hold + max(2 * self._again, 0 if timing.is_keep_alive else self._now()))
+            if replica.silence.elapsed() >= self._again:
+                # A firewall may have dropped all connections.
+                replica.close_idle()
         brief = min(self._hold + self._patience, self._deadline - self._now())
-        attempt = Attempt(timing.timeout + timing.wait + 1, brief if is_alone else 0, 3 * self._again)
+        attempt = Attempt(limit, brief if is_alone else 0, 3 * self._again)
         self._open[attempt] = index
         # A replica without a leader must say so before the call ends.
-        left = timing.timeout if timing.is_poll else min(timing.timeout, self._deadline - self._now())
+        left = min(left, timing.timeout)
         headers = {"Lockservice-Timeout-Ms": str(max(1, min(60_000, int(left * 750)))), **self._headers}
 
         def send() -> Iterator[None]:
@@ -162,7 +171,8 @@ class Call:
         if isinstance(outcome, Exception):
             if not isinstance(outcome, (OSError, http.client.HTTPException)):
                 raise outcome
-            self._last = outcome
+            # That an attempt has run out of time tells less than any other failure.
+            self._last = self._last if self._last and attempt.left() < 0.01 else outcome
             self._may_be_done |= self._is_write and not isinstance(outcome, NotSent)
             is_rejected = isinstance(outcome.__cause__, ssl.SSLCertVerificationError)
         elif outcome.status < 400:

@@ -38,7 +38,7 @@ class Turns:
                 free.put(None)
             free = self._by_process.setdefault(os.getpid(), free)
         try:
-            free.get(timeout=min(timeout, threading.TIMEOUT_MAX))
+            free.get(timeout=timeout)
         except Empty:
             raise Unavailable(
                 "unavailable", f"{_MOST_AT_ONCE} earlier calls have taken all the time of this one"
@@ -52,7 +52,8 @@ class Turns:
 class Cell:
     def __init__(self, replicas: Replicas, timeout: float) -> None:
         self.replicas = replicas
-        self.timeout = timeout
+        # Python cannot wait for longer.
+        self.timeout = min(timeout, threading.TIMEOUT_MAX / 2)
         self._turns = Turns()
 
     def is_temporary(self, error: Error) -> bool:

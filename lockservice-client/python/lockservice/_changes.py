@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from copy import deepcopy
 from typing import Any, TypeVar
 
 from ._call import Timing
@@ -35,7 +36,8 @@ def changes(sessions: Sessions, name: str, path: str, read: Callable[[Any], _T])
             if since is None or page.get("events") != []:
                 current = [read(page)]
                 if seen != current:
-                    seen = current
+                    # The program may change what it gets, for example shuffle it.
+                    seen = deepcopy(current)
                     yield current[0]
             failures = failures if since is None else 0
             since, data = page["revision"], reply.headers["Lockservice-Data"]

@@ -46,7 +46,8 @@ class Sessions:
         self.closed = threading.Event()
         self._name = name
         self.lease = lease
-        self.waiting: set[Session] = set()
+        # For each process, the sessions outside a queue whose keep-alive waits at the cell.
+        self.waiting: dict[int, set[Session]] = {}
         # Keep-alives never wait behind calls.
         self.turns = Turns()
 
@@ -96,7 +97,7 @@ def _close_all(sessions: list[Session], is_exit: bool) -> None:
     for each in own:
         # A signal handler runs in the thread whose work it would wait for.
         if each._worker is not caller or each._closing.locked():
-            each._deleted.wait(each._cell.timeout - started.elapsed())
+            each._deleted.wait(each._cell.timeout - (each._stopping or started).elapsed())
 
 
 atexit.register(lambda: _close_all(list(_open), is_exit=True))
@@ -192,7 +193,7 @@ class Session:
         return self._cell.request(method.upper(), path, body, headers, Timing(self._cell.timeout, wait))
 
     def _keep_alive(self) -> None:
-        ack, failures, waiting = 0, 0, self._client.waiting
+        ack, failures, waiting = 0, 0, self._client.waiting.setdefault(self._process, set())
         # If the work does not stop, the lease runs out.
         while not self._is_over and not (self._stopping and self._stopping.elapsed() >= self._cell.timeout):
             spare = self._left() - self._cell.replicas.round_trip - self._lease / 2
@@ -201,7 +202,7 @@ class Session:
                 with self._changed:
                     self._changed.wait_for(lambda: self._is_over or self._is_queued, min(wait, spare))
                 wait = 0
-            elif wait:
+            elif wait and not self._is_queued:
                 waiting.add(self)
             fields = {"ack": ack, "waitMs": int(wait * 1000)}
             timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, is_urgent=failures > 0)

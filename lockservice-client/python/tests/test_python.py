@@ -164,6 +164,17 @@ class PythonTest(unittest.TestCase):
             child.communicate("\n")
         self.assertIsNone(self.client.leader(self.name))
 
+    def test_a_timeout_may_be_endless(self) -> None:
+        with lockservice.Client(timeout=float("inf")) as client, client.lock(self.name, note="me"):
+            self.assertIsNotNone(client.leader(self.name))
+
+    def test_a_follower_may_change_its_list(self) -> None:
+        with self.client.register("followed", "a", "10.0.0.7", 80) as registration:
+            lists = self.client.follow("followed")
+            next(lists).clear()
+            registration.close()
+            self.assertEqual([], next(lists))
+
     def test_bad_settings_fail_at_once_and_show_no_secret(self) -> None:
         for cell in ["", "host", "http://a:1,https://b:1", "http://a:99999", "https://me:secret@a:1", "http://a:1/v1"]:
             with self.assertRaises(ValueError) as raised:

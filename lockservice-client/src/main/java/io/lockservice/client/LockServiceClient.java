@@ -85,7 +85,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final int mostWaits;
     private final Supplier<String> host;
     private final Closing closing;
-    private final RefusedFences refusedFences = new RefusedFences();
+    private final RefusedFences refusedFences = new RefusedFences(() -> loop().nanoTime());
     private final @Nullable Vertx own;
     private final @Nullable ThreadLoop ownThread;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();

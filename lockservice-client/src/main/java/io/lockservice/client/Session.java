@@ -74,9 +74,9 @@ public final class Session {
     private long stateTimerNanos;
     private volatile @Nullable Long lingersUntilNanos;
     private volatile boolean isClosedHere;
-    private volatile boolean hasListenerOfProgram;
+    private final Set<SessionListener> listenersOfProgram = ConcurrentHashMap.newKeySet();
 
-    /** When {@link #isSafe} last returned false, by {@link Loop#nanoTime}. */
+    /** When {@link #isSafe} returned false, by {@link Loop#nanoTime}; null if its latest answer was true. */
     private volatile @Nullable Long toldUnsafeNanos;
 
     /** Work that may still use what the session holds. */
@@ -170,9 +170,7 @@ public final class Session {
     /** Whether the session's locks are certainly held at this moment. */
     public boolean isSafe() {
         boolean isSafe = state() == State.SAFE;
-        if (!isSafe) {
-            toldUnsafeNanos = loop.nanoTime();
-        }
+        toldUnsafeNanos = isSafe ? null : loop.nanoTime();
         return isSafe;
     }
 
@@ -183,7 +181,7 @@ public final class Session {
      */
     public boolean isLossKnown(long sinceNanos) {
         Long toldNanos = toldUnsafeNanos;
-        return isClosedHere || hasListenerOfProgram || (toldNanos != null && toldNanos - sinceNanos >= 0);
+        return isClosedHere || !listenersOfProgram.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
     }
 
     /** How long {@link #isSafe()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
@@ -198,7 +196,7 @@ public final class Session {
 
     /** Adds a listener. If the session has already ended, only {@link SessionListener#expired} is called, at once. */
     public void addListener(SessionListener listener) {
-        hasListenerOfProgram = true;
+        listenersOfProgram.add(listener);
         addOwnListener(listener);
     }
 
@@ -219,6 +217,10 @@ public final class Session {
 
     /** Removes a listener. */
     public void removeListener(SessionListener listener) {
+        // Otherwise the listener has already told the program.
+        if (state() == State.SAFE) {
+            listenersOfProgram.remove(listener);
+        }
         loop.execute(() -> listeners.remove(listener));
     }
 

@@ -77,6 +77,17 @@ class OtherCellTest {
     }
 
     @Test
+    void aReadThatWaitsForARevisionOfTheFormerCellFails() {
+        otherCellAt("abc");
+        Future<Response> poll = client.execute(
+                Operation.get("/v1/services/web?since=9&waitMs=20000").waiting(20_000));
+        world.time.advanceMs(3_000);
+
+        assertThat(client.cellId()).isEqualTo(OTHER);
+        assertThat(ClientFixture.failure(NoLeaderException.class, poll)).hasMessageContaining("wrong-cell-id");
+    }
+
+    @Test
     void itNeverFollowsAStrangerThatHasRunBesideItsCell() {
         otherCellAt("a");
         assertThat(world.now(client.execute(WRITE)).cellId()).isEqualTo(own);

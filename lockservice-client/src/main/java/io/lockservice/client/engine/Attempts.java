@@ -64,6 +64,7 @@ public final class Attempts {
     private final OpenAttempts open;
     private final Set<Address> untrusted = new HashSet<>();
     private final Backoff pauses;
+    private final String firstCellId;
     private final long startNanos;
     private final long firstSentNanos;
     private final long deadlineNanos;
@@ -105,6 +106,7 @@ public final class Attempts {
         this.key = key;
         this.headers = headers;
         this.pauses = failover.pauses(operation);
+        this.firstCellId = failover.cellId();
         this.startNanos = failover.loop().elapsedNanos();
         Long earlierNanos = operation.timing().firstSentNanos();
         this.firstSentNanos = earlierNanos == null ? startNanos : earlierNanos;
@@ -253,7 +255,7 @@ public final class Attempts {
         }
         long sentNanos = failover.loop().elapsedNanos();
         long leftMs = leftMs(sentNanos);
-        if (leftMs <= 0) {
+        if (leftMs <= 0 || waitsForFormerCell()) {
             timedOut();
             return;
         }
@@ -295,6 +297,14 @@ public final class Attempts {
                 failover.loop().execute(() -> failed(attempt, failure, 0));
             }
         });
+    }
+
+    /** A read that waits names a revision. A cell that was created again would hold it back, whatever changes there. */
+    private boolean waitsForFormerCell() {
+        return operation.timing().lane() == Lane.WAIT
+                && !operation.isWrite()
+                && !firstCellId.isEmpty()
+                && !firstCellId.equals(failover.cellId());
     }
 
     /** Decides whether to wait on for the latest attempt. */

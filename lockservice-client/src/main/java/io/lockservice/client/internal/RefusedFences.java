@@ -5,14 +5,21 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
 import io.vertx.core.Future;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** The latest sequencers with which a call of this client was refused. The program knows that their locks are lost. Thread-safe. */
 public final class RefusedFences {
     private static final int MOST = 4_096;
 
-    private final Set<String> sequencers = new LinkedHashSet<>();
+    private final Map<String, Long> refusedNanos = new LinkedHashMap<>();
+    private final LongSupplier clock;
+
+    /** Notes the time of each refusal by {@code clock}, in nanoseconds. */
+    public RefusedFences(LongSupplier clock) {
+        this.clock = clock;
+    }
 
     /** Returns a future with the result of {@code call}, which completes after a refusal of the operation's sequencer was noted. */
     public <T> Future<T> watch(Operation operation, Future<T> call) {
@@ -30,13 +37,14 @@ public final class RefusedFences {
 
     /** Notes a refusal. */
     public synchronized void add(String sequencer) {
-        if (sequencers.add(sequencer) && sequencers.size() > MOST) {
-            sequencers.remove(sequencers.iterator().next());
+        if (refusedNanos.put(sequencer, clock.getAsLong()) == null && refusedNanos.size() > MOST) {
+            refusedNanos.remove(refusedNanos.keySet().iterator().next());
         }
     }
 
-    /** Whether a call with this sequencer was refused. */
-    public synchronized boolean contains(String sequencer) {
-        return sequencers.contains(sequencer);
+    /** Whether a call with this sequencer was refused at or after this time. */
+    public synchronized boolean wasRefusedSince(String sequencer, long nanos) {
+        Long refused = refusedNanos.get(sequencer);
+        return refused != null && refused - nanos >= 0;
     }
 }

@@ -6,6 +6,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.internal.GivingBack;
 import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,13 @@ public final class HeldLock implements AutoCloseable {
     private final long sinceNanos;
     private volatile boolean ended;
 
-    /** Whether the program has released this hold, was told that it is not held, or has a listener for its loss. */
+    /** Whether the program has released this hold, or has a listener for its loss. */
     private volatile boolean isAttended;
+
+    /** Whether the latest answer to the program was that it does not hold the lock. */
+    private volatile boolean isTold;
+
+    private volatile long lostNanos;
 
     private volatile @Nullable LockServiceException lostFor;
 
@@ -88,9 +94,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** Notes an answer to the program about whether it holds the lock. */
     private boolean told(boolean isHeld) {
-        if (!isHeld) {
-            isAttended = true;
-        }
+        isTold = !isHeld;
         return isHeld;
     }
 
@@ -99,7 +103,8 @@ public final class HeldLock implements AutoCloseable {
      * enough.
      */
     public boolean isOver() {
-        return !told(!hasEnded());
+        // In jeopardy the answer is false, which must not undo what the program knows.
+        return hasEnded() && !told(false);
     }
 
     boolean hasEnded() {
@@ -242,9 +247,13 @@ public final class HeldLock implements AutoCloseable {
 
     /** Whether the program knows of a loss, if there is one. */
     boolean isWatched() {
+        // A transaction may have failed for another guard. After a true refusal, the loss shows within a lease.
+        long noticedNanos = lostFor == null ? session.client().loop().nanoTime() : lostNanos;
+        long earliestNanos = noticedNanos - TimeUnit.MILLISECONDS.toNanos(session.leaseMs());
         return isAttended
+                || isTold
                 || session.isLossKnown(sinceNanos)
-                || session.client().refusedFences().contains(sequencer());
+                || session.client().refusedFences().wasRefusedSince(sequencer(), earliestNanos);
     }
 
     /** The error for work that has run until now; null if the lock is certainly held, or the program is releasing it. */
@@ -270,6 +279,7 @@ public final class HeldLock implements AutoCloseable {
     /** The grant is lost. The listeners are not called before {@link #tellLoss}, and not if this hold was released. */
     void lost(LockServiceException reason) {
         if (!ended) {
+            lostNanos = session.client().loop().nanoTime();
             lostFor = reason;
             ended = true;
             loss.happened(reason);

@@ -38,7 +38,7 @@ final class SecuredCell implements AutoCloseable {
         token = directory.resolve("app.token");
         certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(30));
         certificates.add(
-                List.of(Subject.replica(1, List.of("127.0.0.1")), Subject.client("app"), Subject.client("observer")));
+                List.of(Subject.replica(1, List.of("127.0.0.1")), Subject.client("app"), Subject.client("operator")));
         String key = Base64.getEncoder().encodeToString(keys.getPublic().getEncoded());
         Files.writeString(
                 directory.resolve("login.pem"), "-----BEGIN PUBLIC KEY-----\n" + key + "\n-----END PUBLIC KEY-----\n");
@@ -62,7 +62,7 @@ final class SecuredCell implements AutoCloseable {
     ClientOptions observer() {
         return ClientOptions.of(url())
                 .authority(certificates.authority())
-                .certificate(certificates.certificate("observer"), certificates.key("observer"));
+                .certificate(certificates.certificate("operator"), certificates.key("operator"));
     }
 
     /** Gives {@code app} a new certificate. Returns when the replica refuses the old one. */
@@ -87,6 +87,10 @@ final class SecuredCell implements AutoCloseable {
 
     Map<String, String> withCertificate() {
         return with("LOCKSERVICE_CERTIFICATE", certificates.certificate("app"));
+    }
+
+    Map<String, String> asOperator() {
+        return with("LOCKSERVICE_CERTIFICATE", certificates.certificate("operator"));
     }
 
     Map<String, String> withTokenFile() {

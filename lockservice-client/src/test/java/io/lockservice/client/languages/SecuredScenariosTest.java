@@ -104,7 +104,7 @@ class SecuredScenariosTest {
     @ValueSource(
             strings = {"cd python; python3 -m unittest tests/test_python.py", "cd node; node --test test/node.test.js"})
     void theTestsOfALanguagePass(String command) throws Exception {
-        Language.shell(Path.of("."), cell.withCertificate(), command);
+        Language.shell(Path.of("."), cell.asOperator(), command);
     }
 
     private static List<String> blocks(Language language, String kind) throws IOException {

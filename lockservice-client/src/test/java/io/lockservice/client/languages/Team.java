@@ -47,8 +47,8 @@ final class Team implements AutoCloseable {
     /** Gives each program all its parts. With {@code looks}, its holder says when it is told to stop. */
     void begin(boolean looks) throws Exception {
         register("first");
-        // One at a time, because dozens of programs that start at once would starve the replicas of a small machine.
-        for (Driver driver : drivers.all()) {
+        // One part at a time, because many lockctl that start at once would starve the replicas of a small machine.
+        drivers.each(driver -> {
             write(driver, "first");
             driver.send("watch", name(driver, "file"));
             driver.awaitLine("seen first");
@@ -64,7 +64,7 @@ final class Team implements AutoCloseable {
             ScenariosTest.until(
                     "it has all its parts", () -> !sessionsOf(driver).contains(""));
             sessions.put(driver, sessionsOf(driver));
-        }
+        });
     }
 
     String name(Driver driver, String leaf) {

@@ -109,6 +109,24 @@ final class UnseenLossTest {
     }
 
     @Test
+    void troubleThatIsLongOverHidesNoLaterLoss() {
+        SessionListener passing = new SessionListener() {};
+        session.addListener(passing);
+        session.removeListener(passing);
+        Transaction conflict = Transaction.when(Guard.held(lock.sequencer()), Guard.exists("/ls/local/missing"));
+        assertFalse(fixture.now(conflict.commit(client).future()).succeeded());
+        fixture.network.all(ReplicaMode.SILENT);
+        fixture.time.advanceMs(10_200);
+        assertFalse(lock.isHeld());
+        fixture.network.all(ReplicaMode.UP);
+        fixture.time.advanceMs(20_000);
+        assertTrue(lock.isHeld());
+
+        endSession();
+        assertLost(lock);
+    }
+
+    @Test
     void closingTheClientIsNoLoss() {
         fixture.now(client.shutdown());
         lock.close();

@@ -1,0 +1,36 @@
+'use strict';
+// Limits the requests that are under way, so that load causes no handshakes.
+
+const { pause } = require('./clock.js');
+
+const MOST_AT_ONCE = 32;
+
+class Turns {
+    #free = MOST_AT_ONCE;
+    /** In the order of arrival. @type {Set<AbortController>} */
+    #waiting = new Set();
+
+    /**
+     * Runs `request` at its turn, or else when the time is over or the signal aborts. It must then end by itself.
+     * @template T @param {number} limitMs @param {import('./cell.js').Options} options @param {() => Promise<T>} request
+     */
+    async run(limitMs, { signal, isBackground }, request) {
+        if (this.#free > 0) {
+            this.#free--;
+        } else {
+            const turn = new AbortController();
+            this.#waiting.add(turn);
+            await pause(limitMs, [signal, turn.signal], isBackground);
+            if (this.#waiting.delete(turn)) return request();
+        }
+        try {
+            return await request();
+        } finally {
+            const [next] = this.#waiting;
+            if (this.#waiting.delete(next)) next.abort(this);
+            else this.#free++;
+        }
+    }
+}
+
+module.exports = { Turns };
