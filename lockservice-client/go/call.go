@@ -19,7 +19,7 @@ const (
 	// A replica that has not answered is asked again after this time, and counts as gone after three times as long.
 	askAgain = time.Second
 	// A body gets the time that it needs on a thin line. Copies would only slow it down.
-	bytesASecond = 20_000
+	bytesASecond = 8_000
 	// The cell remembers an idempotency key for ten minutes.
 	repeatable = 9 * time.Minute
 )
@@ -281,7 +281,7 @@ func (k *call) failure(ctx context.Context) error {
 	case k.refusal != nil:
 		last = k.refusal
 	case last == nil:
-		last = fmt.Errorf("no replica has answered within %v", since(k.started).Round(100*time.Millisecond))
+		last = fmt.Errorf("no complete answer within %v", since(k.started).Round(100*time.Millisecond))
 	}
 	if k.mayBeDone {
 		unknown := ErrOutcomeUnknown.because(last)

@@ -3,6 +3,7 @@ package lockservice
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -78,6 +79,7 @@ type cell struct {
 	roundTrip   atomic.Int64
 	wasAccepted atomic.Bool
 	lastToken   atomic.Pointer[string]
+	lastTLS     atomic.Pointer[tls.Config]
 }
 
 func newCell(options Options) *cell {

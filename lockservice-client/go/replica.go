@@ -67,7 +67,10 @@ func (r *replica) dial(ctx context.Context, network, address string) (net.Conn, 
 	}
 	// Each connection reads the files again, so that it has a renewed certificate.
 	config, err := r.cell.options.tls()
-	if err != nil {
+	if err == nil {
+		r.cell.lastTLS.Store(config)
+	} else if config = r.cell.lastTLS.Load(); config == nil {
+		// The files may not match while somebody replaces them, but these have never worked.
 		return nil, err
 	}
 	return (&tls.Dialer{NetDialer: dialer, Config: config}).Dial(network, address)

@@ -16,7 +16,7 @@ const LATE_MS = 300;
 const AGAIN_MS = 1_000;
 
 /** A body gets the time that it needs on a thin line. Copies would only slow it down. */
-const BYTES_A_MS = 20;
+const BYTES_A_MS = 8;
 
 /** The cell remembers an idempotency key for ten minutes. */
 const REPEATABLE_MS = 540_000;
@@ -204,7 +204,7 @@ class Call {
         const mayBeDone = this.#mayBeDone || (this.#isWrite && [...this.#open].some((each) => each.isSent));
         this.#open.forEach((each) => each.withdraw(this.#isWrite));
         const last =
-            this.#refusal ?? this.#last ?? new Error(`no replica has answered within ${Math.round(this.#nowMs())} ms`);
+            this.#refusal ?? this.#last ?? new Error(`no complete answer within ${Math.round(this.#nowMs())} ms`);
         if (mayBeDone)
             return new OutcomeUnknownError(
                 this.#request.headers['idempotency-key'],

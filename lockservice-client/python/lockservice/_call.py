@@ -25,7 +25,7 @@ _LATE_SECONDS = 0.3
 _AGAIN_SECONDS = 1
 
 # A body gets the time that it needs on a thin line. Copies would only slow it down.
-_BYTES_A_SECOND = 20_000
+_BYTES_A_SECOND = 8_000
 
 # The cell remembers an idempotency key for ten minutes.
 _REPEATABLE_SECONDS = 540
@@ -228,7 +228,7 @@ class Call:
         self._asks &= left >= 0.05
 
     def _failure(self) -> Error:
-        last = self._refusal or self._last or TimeoutError(f"no answer within {self._now():.1f} s")
+        last = self._refusal or self._last or TimeoutError(f"no complete answer within {self._now():.1f} s")
         tried = f"the attempt at {self._where} ended with: {last}"
         error: Error
         if self._may_be_done or (self._is_write and any(each.is_sent for each in self._open)):

@@ -71,6 +71,7 @@ class Identity:
         self._key = key or (certificate and Path(certificate).with_suffix(".key"))
         if not token and not token_file:
             token, token_file = _variable("BEARER_TOKEN"), _variable("BEARER_TOKEN_FILE")
+        self._context: ssl.SSLContext | None = None
         self._token_file = token_file
         self._token = self._read_token() if token_file else token and _checked(token, "the token")
 
@@ -94,7 +95,11 @@ class Identity:
                 # Without a password, OpenSSL would ask for one at the terminal.
                 context.load_cert_chain(self._certificate, self._key, password="")
         except OSError as error:
+            if self._context:
+                # The files may not match while somebody replaces them.
+                return self._context
             raise OSError(f"cannot use {files}; give readable PEM files without a password: {error}") from error
+        self._context = context
         return context
 
 

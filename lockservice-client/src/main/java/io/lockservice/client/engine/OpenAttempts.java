@@ -27,7 +27,7 @@ final class OpenAttempts {
     private static final long LATE_MS = 300;
 
     /** The speed of a thin line, for the time to send a body. The client cannot see how much of it has arrived. */
-    private static final long BYTES_PER_MS = 16;
+    private static final long BYTES_PER_MS = 8;
 
     /** The most replicas that may be silent in a cell of five. Beyond these, late attempts rather mean a slow cell. */
     private static final int SILENT_REPLICAS = 2;

@@ -88,10 +88,29 @@ class SecuredScenariosTest {
     }
 
     @Test
+    void aClientReconnectsWhileItsKeyAndCertificateDoNotMatch(@TempDir Path directory) throws Exception {
+        Map<String, String> variables = new HashMap<>(cell.withCertificate());
+        Path certificate = Path.of(variables.getOrDefault("LOCKSERVICE_CERTIFICATE", ""));
+        Path key = Files.copy(certificate.resolveSibling("app.key"), directory.resolve("app.key"));
+        try (Balancer line = new Balancer(cell.url())) {
+            variables.put("LOCKSERVICE_KEY", key.toString());
+            variables.put("LOCKSERVICE_CELL", line.url().replace("http:", "https:"));
+            try (Drivers drivers = new Drivers(new Driver.Settings(LEASE, TIMEOUT, variables))) {
+                Drivers.Step isKnown =
+                        driver -> assertTrue(driver.ask("get", "/v1/whoami").contains("\"app\""));
+                drivers.each(isKnown);
+                Files.write(key, Files.readAllBytes(certificate.resolveSibling("operator.key")));
+                line.leadTo(cell.url());
+                drivers.each(isKnown);
+            }
+        }
+    }
+
+    @Test
     void aCertificateOfAnUnknownAuthorityIsRefusedAtOnce() throws Exception {
         Driver.Settings settings =
                 new Driver.Settings(LEASE, Duration.ofMinutes(5), Map.of("LOCKSERVICE_CELL", cell.url()));
-        for (Language each : Language.SMALL) {
+        for (Language each : Language.LIBRARIES) {
             try (Driver driver = new Driver(each, each.sources(), settings)) {
                 assertEquals("error unavailable", driver.ask("write", "/ls/local/secret", "secret"));
                 assertTrue(driver.toString().contains("certificate"), driver::toString);
