@@ -69,7 +69,12 @@ test('a block fails only if its work has not noticed the loss', async () => {
     await block(nothing, ({ signal }) => assert.throws(() => signal.throwIfAborted()));
     await block(nothing, ({ sequencer }) => assert.rejects(client.write(`${name}-file`, '', { sequencer })));
     await block(({ signal }) => signal.addEventListener('abort', nothing), nothing);
-    if ('any' in AbortSignal) await block(({ signal }) => AbortSignal.any([signal]), nothing);
+    if ('any' in AbortSignal) {
+        let joined = AbortSignal.abort();
+        const join = (/** @type {{signal: AbortSignal}} */ { signal }) => (joined = AbortSignal.any([signal]));
+        await block((lock) => join(lock).addEventListener('abort', nothing), nothing);
+        await block(join, () => assert.ok(joined.aborted));
+    }
     await client.withLock(name, (lock) => lock.release());
 
     const earlier = (/** @type {{signal: AbortSignal}} */ { signal }) => client.leader(name, { signal });
