@@ -1,6 +1,7 @@
 package io.lockservice.cell.forecast;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.cell.acl.AclFiles;
@@ -17,6 +18,7 @@ import io.lockservice.cell.write.WaitCycle;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
+import io.lockservice.request.Right;
 import io.lockservice.request.Span;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -94,7 +96,18 @@ public final class CallConflicts {
 
     private boolean holds(Operation operation, ClientCall call, boolean isInTransaction) {
         return dependsOnScope(operation, isInTransaction)
+                || readsMissingHeaders(operation, call.principal())
                 || operation.actions().stream().anyMatch(action -> dependsOnOthers(action, operation, call));
+    }
+
+    /** The cell refuses such a read only while any node is restricted, and a change anywhere may delete the last one. */
+    private boolean readsMissingHeaders(Operation operation, String principal) {
+        return state.isAnyRestricted()
+                && operation.rights().contains(Right.READ)
+                && !ClientCall.isOperator(principal)
+                && !principal.equals(ClientCall.REPLICA)
+                && InstanceMark.of(operation.node()) == InstanceMark.HEADERS
+                && state.namespace().find(operation.node()) == null;
     }
 
     private boolean dependsOnScope(Operation operation, boolean isInTransaction) {
