@@ -115,7 +115,11 @@ class RandomCommandsTest {
             checkRevision(machine, revision, command, applied);
             if (machine.revision() == revision) {
                 assertEquals(before, nodes(machine), "a change without a revision");
-                assertEquals(sessions, withoutTurns(machine), "a change without a revision");
+                if (command instanceof Command.NoteTimeLeft) {
+                    assertEquals(withoutTimes(sessions), withoutTimes(withoutTurns(machine)), "more than a note");
+                } else {
+                    assertEquals(sessions, withoutTurns(machine), "a change without a revision");
+                }
             }
             for (Grant grant : applied.grants()) {
                 assertTrue(grant.token() > lastToken, "tokens grow");
@@ -126,6 +130,13 @@ class RandomCommandsTest {
                 checkQueues(before, machine, applied);
             }
         }
+    }
+
+    /** Clients get the time left from the leader's timers, never from a note. */
+    private static List<Session> withoutTimes(List<Session> sessions) {
+        return sessions.stream()
+                .map(each -> each.isClosing() ? each.closing(1) : each.withLeaseLeft(0))
+                .toList();
     }
 
     @ParameterizedTest(name = "seed {0}")
