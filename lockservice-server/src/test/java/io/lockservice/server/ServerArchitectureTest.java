@@ -128,6 +128,7 @@ final class ServerArchitectureTest {
     static final ArchRule CHECKS = only(
             "checks",
             "api..",
+            "wire..",
             "text..",
             "share..",
             "replica..",
