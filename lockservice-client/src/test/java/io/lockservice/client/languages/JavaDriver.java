@@ -52,6 +52,11 @@ final class JavaDriver {
             String[] words = (line + "\t\t\t").split("\t", -1);
             printLater(() -> words[0] + ": " + driver.resultOf(words));
         }
+        // The client would take an open hold for running work, and leave its session to expire.
+        Hold last = driver.held;
+        if (last != null && last.isHeld()) {
+            last.close();
+        }
         driver.cell.close();
     }
 

@@ -9,6 +9,7 @@ final class Terms {
     private final Program program;
     private final String what;
     private boolean isLeading;
+    private long learntToken = -1;
     private BooleanSupplier leads = () -> isLeading;
 
     Terms(Program program, String what) {
@@ -24,8 +25,19 @@ final class Terms {
 
     /** For a latch without listeners, which gets no calls: the program asks it and waits for it. */
     void follow(LeaderLatch latch) {
-        leads = latch::hasLeadership;
-        latch.whenLeader().onSuccess(this::believe);
+        leads = () -> {
+            // The latch may have been elected again since the wait.
+            latch.leadership().ifPresent(this::learn);
+            return latch.hasLeadership();
+        };
+        latch.whenLeader().onSuccess(this::learn);
+    }
+
+    private void learn(Leadership leadership) {
+        if (leadership.token() != learntToken) {
+            learntToken = leadership.token();
+            believe(leadership);
+        }
     }
 
     private void believe(Leadership leadership) {
