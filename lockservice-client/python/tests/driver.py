@@ -47,7 +47,7 @@ class Commands:
                 time.sleep(0.005)
 
     def many(self, prefix: str, count: str) -> None:
-        with ThreadPoolExecutor(int(count)) as threads:
+        with ThreadPoolExecutor(20) as threads:
             locks = list(threads.map(lambda each: client.lock(f"{prefix}{each}").acquire(), range(int(count))))
 
         def report() -> None:

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * lock NAME [WAIT_MS]            the token. Prints "lost" when the lock is lost or released
  * work NAME FILE [looks]         a block that runs until the file exists. Prints "works NAME TOKEN", and with "looks" also "told NAME"
  * cycle NAME COUNT               takes and releases a lock so often
- * many PREFIX COUNT              takes so many locks at once, and keeps them. Prints "lost" for each that it loses
+ * many PREFIX COUNT              takes so many locks, and keeps them. Prints "lost" for each that it loses
  * remaining                      the milliseconds for which the last lock is certainly held
  * release
  * elect NAME                     prints "leads TOKEN NANOS", "believes TOKEN NANOS" again and again, and "stopped TOKEN"

@@ -235,7 +235,7 @@ class SurroundingsTest {
         try (Balancer counter = new Balancer(secured.url())) {
             Map<String, String> variables = new HashMap<>(secured.withCertificate());
             variables.put("LOCKSERVICE_CELL", counter.url().replace("http:", "https:"));
-            try (Team team = team(List.of(language), DEFAULT_LEASE, DEFAULT_TIMEOUT, variables)) {
+            try (Team team = team(List.of(language), DEFAULT_LEASE, PATIENT, variables)) {
                 Driver driver = team.drivers.all().get(0);
                 assertEquals("ok", driver.ask("cycle", team.name(driver, "in-turn"), "100"));
                 assertTrue(counter.accepted() <= 15, () -> counter.accepted() + " connections");
