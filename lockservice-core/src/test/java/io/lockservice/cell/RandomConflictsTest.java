@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
@@ -134,6 +135,11 @@ final class RandomConflictsTest {
                 || call.idempotency() != null
                 || (call.request() instanceof Request.Write
                         && machine.pendingWork().isDelivering())) {
+            return false;
+        }
+        if (InstanceMark.of(of.name()) == InstanceMark.HEADERS
+                && machine.state().namespace().find(of.name()) == null) {
+            // The reply depends on whether any node of the cell is restricted.
             return false;
         }
         Name top = of.name();
