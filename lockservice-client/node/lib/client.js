@@ -280,17 +280,9 @@ class Client {
 
     /** @type {Api.Client['request']} */
     async request(method, path, { body, headers, waitMs, signal: given } = {}) {
-        try {
-            return await this.#untilClosed(given, (signal) =>
-                this.#cell.request(method.toUpperCase(), path, { body, headers, waitMs, signal }),
-            );
-        } catch (error) {
-            // The cell has told the work that its hold is over.
-            for (const { work } of hasCode(error, 'sequencer-invalid') ? this.#sessions : []) {
-                if (work && Object.values(headers ?? {}).includes(work.acquired.grant.sequencer)) work.isTold = true;
-            }
-            throw error;
-        }
+        return this.#untilClosed(given, (signal) =>
+            Session.request(this.#cell, this.#sessions, method, path, { body, headers, waitMs, signal }),
+        );
     }
 
     /** @type {Api.Client['close']} */

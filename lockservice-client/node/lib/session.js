@@ -131,7 +131,23 @@ class Session {
         this.remainingMs();
         this.signal.throwIfAborted();
         const headers = { ...options.headers, 'lockservice-session': this.id };
-        return this.#cell.request(method.toUpperCase(), path, { ...options, headers });
+        return Session.request(this.#cell, this.#sessions, method, path, { ...options, headers });
+    }
+
+    /**
+     * Sends a request of the program. If the cell refuses its sequencer, the work knows of that loss.
+     * @param {Cell} cell @param {Set<Session>} sessions @param {string} method @param {string} path @param {Options} options
+     */
+    static async request(cell, sessions, method, path, options) {
+        try {
+            return await cell.request(method.toUpperCase(), path, options);
+        } catch (error) {
+            const sent = Object.values(options.headers ?? {});
+            for (const { work } of hasCode(error, 'sequencer-invalid') ? sessions : []) {
+                if (work && sent.includes(work.acquired.grant.sequencer)) work.isTold = true;
+            }
+            throw error;
+        }
     }
 
     /** @param {boolean} isQueued */

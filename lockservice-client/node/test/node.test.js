@@ -68,6 +68,14 @@ test('a block fails only if its work has not noticed the loss', async () => {
     await block(nothing, ({ signal }) => signal.aborted);
     await block(nothing, ({ signal }) => assert.throws(() => signal.throwIfAborted()));
     await block(nothing, ({ sequencer }) => assert.rejects(client.write(`${name}-file`, '', { sequencer })));
+    const session = await client.session();
+    await block(nothing, ({ sequencer }) =>
+        assert.rejects(
+            session.request('DELETE', `/v1/nodes${name}`, { headers: { 'Lockservice-Sequencer': sequencer } }),
+            { code: 'sequencer-invalid' },
+        ),
+    );
+    await session.close();
     await block(({ signal }) => signal.addEventListener('abort', nothing), nothing);
     if ('any' in AbortSignal) {
         let joined = AbortSignal.abort();

@@ -15,7 +15,7 @@ from ._call import Timing
 from ._cell import Cell, path_of
 from ._changes import changes
 from ._election import campaign, campaign_async
-from ._errors import Error, NotFound
+from ._errors import NotFound
 from ._lock import Lock
 from ._registry import Instance, Registration
 from ._replicas import Replicas, Response
@@ -214,12 +214,7 @@ class Client:
         If the request has a `waitMs`, give that time as `wait` too.
         """
         self._sessions.check_open()
-        try:
-            return self._cell.request(method.upper(), path, body, headers, Timing(self._cell.timeout, wait))
-        except Error as error:
-            if error.code == "sequencer-invalid":
-                self._sessions.refused((headers or {}).values())
-            raise
+        return self._sessions.request(method, path, body, headers or {}, wait)
 
     def close(self) -> None:
         """Ends all locks, candidacies, registrations and watches.

@@ -9,7 +9,7 @@ import re
 import socket
 import threading
 import time
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import nullcontext
 from typing import Any
 
@@ -70,10 +70,14 @@ class Sessions:
         self.check_open()
         return session
 
-    def refused(self, headers: Collection[str]) -> None:
-        """The cell has refused the sequencer among these values, so the program knows of that loss."""
-        for each in list(_open):
-            each._is_told |= each._sequencer in headers
+    def request(self, method: str, path: str, body: Any, headers: Mapping[str, str], wait: float) -> Response:
+        """Sends a request of the program. If the cell refuses its sequencer, the program knows of that loss."""
+        try:
+            return self.cell.request(method.upper(), path, body, headers, Timing(self.cell.timeout, wait))
+        except Error as error:
+            for each in list(_open) if error.code == "sequencer-invalid" else ():
+                each._is_told |= each._sequencer in headers.values()
+            raise
 
     def close(self) -> None:
         self.closed.set()
@@ -189,8 +193,7 @@ class Session:
     ) -> Response:
         """Like `Client.request`, in this session."""
         self._check()
-        headers = {**(headers or {}), "Lockservice-Session": self.id}
-        return self._cell.request(method.upper(), path, body, headers, Timing(self._cell.timeout, wait))
+        return self._client.request(method, path, body, {**(headers or {}), "Lockservice-Session": self.id}, wait)
 
     def _keep_alive(self) -> None:
         ack, failures, waiting = 0, 0, self._client.waiting.setdefault(self._process, set())

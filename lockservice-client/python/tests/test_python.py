@@ -101,9 +101,13 @@ class PythonTest(unittest.TestCase):
         def refused(held: lockservice.Lock) -> None:
             self.assertRaises(lockservice.Error, self.client.write, self.name + "-file", "", sequencer=held.sequencer)
 
+        def refused_in_session(held: lockservice.Lock) -> None:
+            with self.client.session() as session, self.assertRaises(lockservice.Error):
+                session.request("PUT", f"/v1/files{self.name}-file", b"", {"Lockservice-Sequencer": held.sequencer})
+
         looks: list[Callable[[lockservice.Lock], object]]
-        looks = [lockservice.Lock.is_held, lockservice.Lock.remaining, lockservice.Lock.wait_lost, refused]
-        for look in looks:
+        looks = [lockservice.Lock.is_held, lockservice.Lock.remaining, lockservice.Lock.wait_lost]
+        for look in [*looks, refused, refused_in_session]:
             with self.client.lock(self.name) as held:
                 self.take_away(held)
                 look(held)
