@@ -333,11 +333,12 @@ public sealed interface Reply {
      * The state of the cell.
      *
      * @param replicas its members
-     * @param faultTolerance how many more voters may fail before the majority is lost, or {@link #UNKNOWN_TOLERANCE}
+     * @param faultTolerance how many voters may stop, whichever they are, while the cell goes on writing, or {@link #UNKNOWN_TOLERANCE}
      * @param sessions number of living sessions
      * @param nodes number of files and directories, including the root
      * @param locks number of locks in use
      * @param level the features that it uses; null from a replica before version 7
+     * @param health of each member, ascending by id; null from a replica before version 9
      */
     record CellState(
             List<ReplicaState> replicas,
@@ -345,9 +346,10 @@ public sealed interface Reply {
             int sessions,
             int nodes,
             int locks,
-            @Nullable CellLevel level)
+            @Nullable CellLevel level,
+            @Nullable List<ReplicaHealth> health)
             implements Reply {
-        /** Only the leader knows the tolerance, because followers do not hear from each other. */
+        /** Only the leader knows the tolerance, because only it knows which followers keep up. */
         public static final int UNKNOWN_TOLERANCE = -1;
 
         /** A state without a level. */
@@ -355,18 +357,53 @@ public sealed interface Reply {
             this(replicas, faultTolerance, sessions, nodes, locks, null);
         }
 
+        /** A state without the health of its members. */
+        public CellState(
+                List<ReplicaState> replicas,
+                int faultTolerance,
+                int sessions,
+                int nodes,
+                int locks,
+                @Nullable CellLevel level) {
+            this(replicas, faultTolerance, sessions, nodes, locks, level, null);
+        }
+
         /** The same state with another {@code level}. */
         public CellState withLevel(@Nullable CellLevel other) {
-            return new CellState(replicas, faultTolerance, sessions, nodes, locks, other);
+            return new CellState(replicas, faultTolerance, sessions, nodes, locks, other, health);
+        }
+
+        /** The same state with another {@code health}. */
+        public CellState withHealth(@Nullable List<ReplicaHealth> other) {
+            return new CellState(replicas, faultTolerance, sessions, nodes, locks, level, other);
         }
 
         /** Returns a copy without {@link ReplicaState#diskLow}, for replicas of a version that lacks this field. */
         public CellState withoutDisks() {
             List<ReplicaState> known =
                     replicas.stream().map(each -> each.withDiskLow(false)).toList();
-            return new CellState(known, faultTolerance, sessions, nodes, locks, level);
+            return new CellState(known, faultTolerance, sessions, nodes, locks, level, health);
         }
     }
+
+    /**
+     * Whether a member can do its work.
+     *
+     * @param id the replica
+     * @param problem what keeps it from a majority, in words that follow "replica N"; empty if nothing does
+     * @param priority the replica with the highest one is the preferred leader
+     * @param links from the other members, as far as they are known
+     */
+    record ReplicaHealth(int id, String problem, int priority, List<Link> links) {}
+
+    /**
+     * The connection from one replica to another.
+     *
+     * @param from the sender
+     * @param isHeard whether its messages arrive
+     * @param roundTripMs the last round trip, or -1 unless both replicas hear each other
+     */
+    record Link(int from, boolean isHeard, int roundTripMs) {}
 
     /**
      * The features that a cell uses, and the versions of its members.

@@ -434,6 +434,9 @@ public final class Gateway {
             if (isOver(call, nowNanos)) {
                 gone(call.callId);
                 host.respond(call.callId, new Reply.Failed(tooLate(call)));
+            } else if (call.large != null && host.isLineBusy(lastLeader)) {
+                // The write comes back as a proposal, and its answer waits behind that.
+                scheduleRetry(call, FIRST_RETRY_NANOS, nowNanos);
             } else {
                 call.retryNanos = Math.min(LAST_RETRY_NANOS, call.retryNanos * 2);
                 bring(call, nowNanos);

@@ -30,4 +30,9 @@ public interface GatewayHost {
 
     /** Answers a client of this replica. */
     void respond(long callId, Reply reply);
+
+    /** See {@link io.lockservice.wire.Lines#isBusy}. */
+    default boolean isLineBusy(int leader) {
+        return false;
+    }
 }

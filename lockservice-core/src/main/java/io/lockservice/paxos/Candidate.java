@@ -84,12 +84,18 @@ final class Candidate {
         if (proposer.isWaitingFor(self)) {
             // A new number would have to wait for the disk too.
             waitForDisk(nowNanos);
-        } else if (nowNanos - promisedNanos >= settings.get(PAXOS_LEASE_MS) * 1_000_000) {
+        } else if (nowNanos - promisedNanos >= settings.get(PAXOS_LEASE_MS) * 1_000_000 && !isPromiseOnItsWay()) {
             return false;
         } else if (nowNanos - prepareNanos >= settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000) {
             sendPrepares(nowNanos);
         }
         return true;
+    }
+
+    /** A chunk of a promise may need longer than a lease on a slow line. */
+    private boolean isPromiseOnItsWay() {
+        return configuration.voters().stream()
+                .anyMatch(voter -> proposer.isWaitingFor(voter) && host.lines().isBusy(voter));
     }
 
     private void sendPrepares(long nowNanos) {

@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
  */
 final class CatchUpWindow {
     private final int mostChunks;
-    private final long retryNanos;
     /** The last slot of each chunk that the peer has not confirmed. */
     private final ArrayDeque<Long> lastSlots = new ArrayDeque<>();
 
@@ -20,13 +19,12 @@ final class CatchUpWindow {
     private int chunks;
     private boolean isReading;
 
-    CatchUpWindow(int mostChunks, long retryNanos) {
-        this.retryNanos = retryNanos;
+    CatchUpWindow(int mostChunks) {
         this.mostChunks = mostChunks;
     }
 
-    /** The peer lacks the slots from {@code fromSlot} on. */
-    void asked(long fromSlot, long nowNanos) {
+    /** The peer lacks the slots from {@code fromSlot} on. It should have asked again within {@code retryNanos}. */
+    void asked(long fromSlot, long retryNanos, long nowNanos) {
         if (fromSlot > askedSlot && fromSlot <= nextSlot && nowNanos - askedNanos < retryNanos) {
             lastSlots.removeIf(last -> last < fromSlot);
             chunks = Math.min(mostChunks, chunks + 1);

@@ -17,6 +17,9 @@ final class Followers {
     /** A follower's last reported slot is up to one heartbeat old, so one that is this far behind can still take over. */
     private static final long CAN_LEAD_BEHIND_SLOTS = 1_000;
 
+    /** A follower keeps up if it reports a chosen slot as durable within this many times the silence that is allowed. */
+    private static final int KEEPS_UP_SILENCES = 4;
+
     private static final class Follower {
         final long incarnation;
         long heardNanos;
@@ -26,10 +29,27 @@ final class Followers {
         long leaseMs = Long.MAX_VALUE;
         boolean silent;
 
+        /** The leader's chosen prefix at {@link #goalNanos}, which the follower must reach next. -1 before the first check. */
+        long goalSlot = -1;
+
+        long goalNanos;
+        boolean keepsUp;
+
         Follower(long incarnation, long nowNanos) {
             this.incarnation = incarnation;
             this.heardNanos = nowNanos;
             this.acceptedNanos = nowNanos;
+        }
+
+        void checkProgress(long leaderSlot, long withinNanos, long nowNanos) {
+            boolean isInTime = nowNanos - goalNanos <= withinNanos;
+            if (chosenSlot >= goalSlot || goalSlot < 0) {
+                keepsUp = chosenSlot >= leaderSlot || (goalSlot >= 0 && isInTime);
+                goalSlot = leaderSlot;
+                goalNanos = nowNanos;
+            } else {
+                keepsUp &= isInTime;
+            }
         }
 
         boolean isWithin(long leaderSlot) {
@@ -123,9 +143,12 @@ final class Followers {
         return slowest;
     }
 
-    /** Marks the followers that have not responded for longer than {@code silentNanos} as silent. */
-    void tick(long silentNanos, long nowNanos) {
-        all.values().forEach(follower -> follower.silent = nowNanos - follower.heardNanos > silentNanos);
+    /** Marks the followers that have not responded for longer than {@code silentNanos} as silent, and notes which keep up. */
+    void tick(long leaderSlot, long silentNanos, long nowNanos) {
+        for (Follower follower : all.values()) {
+            follower.silent = nowNanos - follower.heardNanos > silentNanos;
+            follower.checkProgress(leaderSlot, KEEPS_UP_SILENCES * silentNanos, nowNanos);
+        }
     }
 
     /** The shortest lease that a responding follower grants, or {@link Long#MAX_VALUE} if none has reported it. */
@@ -187,7 +210,11 @@ final class Followers {
     PeerView view(int id, long nowNanos) {
         Follower follower = all.get(id);
         return follower == null
-                ? new PeerView(false, -1, -1)
-                : new PeerView(!follower.silent, follower.chosenSlot, (nowNanos - follower.heardNanos) / 1_000_000);
+                ? new PeerView(false, -1, -1, false)
+                : new PeerView(
+                        !follower.silent,
+                        follower.chosenSlot,
+                        (nowNanos - follower.heardNanos) / 1_000_000,
+                        follower.keepsUp);
     }
 }

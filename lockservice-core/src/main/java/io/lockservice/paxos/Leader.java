@@ -367,8 +367,7 @@ final class Leader {
 
     /** Sends heartbeats to all followers, and open slots again to those that respond. */
     void tick(long nowNanos) {
-        long silentNanos = (settings.get(PAXOS_HEARTBEAT_MS) * 2 + settings.get(PAXOS_RETRANSMIT_MS)) * 1_000_000;
-        followers.tick(silentNanos, nowNanos);
+        followers.tick(chosenSlot, Leadership.silentAfterMs(settings) * 1_000_000, nowNanos);
         queue.hurry();
         repeatOpen(nowNanos);
         if (wanted != null && nowNanos - wantedNanos >= LONGEST_DRAIN_NANOS) {
@@ -420,7 +419,8 @@ final class Leader {
      * not late: on a slow network a full pipeline takes longer than the retransmission time, and repeats would add to that.
      */
     private boolean isLate(OpenSlot slot, int follower, long nowNanos) {
-        long retransmitNanos = settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
+        long retransmitNanos =
+                settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000 + host.lines().delayNanos(follower);
         return slot.isOlderThan(retransmitNanos, follower, nowNanos)
                 && !slot.votes.contains(follower)
                 && !followers.isSilent(follower)

@@ -1,6 +1,7 @@
 package io.lockservice.paxos;
 
 import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 import static io.lockservice.settings.Setting.PAXOS_WINDOW_BYTES;
@@ -59,6 +60,11 @@ public final class Leadership {
     }
 
     record Parts(LogWindow log, Acceptor acceptor, Learner learner, Election election) {}
+
+    /** The leader counts a follower as silent after this long without an answer. */
+    public static long silentAfterMs(Settings settings) {
+        return 2 * settings.get(PAXOS_HEARTBEAT_MS) + settings.get(PAXOS_RETRANSMIT_MS);
+    }
 
     /** Ends recovery. */
     void start(long nowNanos) {
@@ -499,7 +505,7 @@ public final class Leadership {
         if (leader != null) {
             return leader.view(voter, nowNanos);
         }
-        return voter == known.id() ? new PeerView(true, -1, known.heardMs(nowNanos)) : new PeerView(false, -1, -1);
+        return new PeerView(voter == known.id(), -1, voter == known.id() ? known.heardMs(nowNanos) : -1, false);
     }
 
     private void sendToOthers(PaxosMessage message) {

@@ -44,6 +44,12 @@ public final class Learner {
     /** The leader's last report, if a step was full before all of it was applied. */
     private @Nullable Report left;
 
+    /** The leader's last report, if it has overtaken proposals that are still on a slow line. */
+    private @Nullable Report overtaking;
+
+    /** The slot of the last proposal that has arrived. */
+    private long proposedSlot;
+
     /**
      * The peer that last reported a longer chosen prefix, 0 for none. It may not be a member in the configuration that
      * this replica knows.
@@ -133,14 +139,26 @@ public final class Learner {
         host.persist(new LogRecord.Installed(slot));
     }
 
+    /** The leader's proposal for {@code slot} has arrived. */
+    void proposed(long slot) {
+        proposedSlot = slot;
+    }
+
     /** The leader with {@code number} reports that everything up to {@code slot} is chosen. */
     void chosenUpTo(int leader, ProposalNumber number, long slot, long nowNanos) {
         // A report that was delayed must not replace a later one.
-        long upTo = left != null && left.number().equals(number) ? Math.max(slot, left.slot()) : slot;
+        Report before = left != null ? left : overtaking;
+        long upTo = before != null && before.number().equals(number) ? Math.max(slot, before.slot()) : slot;
         left = null;
+        overtaking = null;
         while (log.chosenSlot() < upTo) {
             LogEntry next = log.get(log.chosenSlot() + 1);
             if (next == null || !next.number().equals(number)) {
+                // Proposals arrive in order. So the next one is lost only if a later one is here, or if the line is
+                // idle.
+                if (proposedSlot <= log.chosenSlot() && host.lines().isBusy(leader)) {
+                    overtaking = new Report(leader, number, upTo);
+                }
                 want(leader, upTo, nowNanos);
                 return;
             } else if (host.isStepFull()) {
@@ -175,6 +193,7 @@ public final class Learner {
     /** Forgets what an earlier step has left. */
     void dropLeftWork() {
         left = null;
+        overtaking = null;
         early.clear();
     }
 
@@ -226,6 +245,7 @@ public final class Learner {
 
     /** Like {@link #want}, but does not wait for an earlier request, which may have gone to a leader that has failed. */
     void wantAtOnce(int peer, long slot, long nowNanos) {
+        overtaking = null;
         targetSlot = Math.max(targetSlot, slot);
         ahead = peer;
         source = peer;
@@ -264,7 +284,21 @@ public final class Learner {
     }
 
     private boolean mayAskForMore() {
-        return askedSlot <= log.chosenSlot() && !early.continues(log.chosenSlot()) && !host.isSkippingLog();
+        return askedSlot <= log.chosenSlot()
+                && !early.continues(log.chosenSlot())
+                && !host.isSkippingLog()
+                && !isProposalOnItsWay();
+    }
+
+    private boolean isProposalOnItsWay() {
+        return overtaking != null
+                && askedSlot <= log.chosenSlot()
+                && host.lines().isBusy(overtaking.leader());
+    }
+
+    /** The time that the asked peer has for its reply. */
+    private long replyNanos() {
+        return settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000 + host.lines().delayNanos(source);
     }
 
     /** Sends chosen entries to a peer that lacks the slots from {@code fromSlot} on. */
@@ -284,8 +318,8 @@ public final class Learner {
 
     /** The time that a peer still has to send missing slots, {@link Long#MAX_VALUE} if this replica lacks none. */
     long restNanos(long nowNanos) {
-        return log.chosenSlot() < targetSlot
-                ? askedNanos + settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000 - nowNanos
+        return log.chosenSlot() < targetSlot && !isProposalOnItsWay()
+                ? askedNanos + replyNanos() - nowNanos
                 : Long.MAX_VALUE;
     }
 
@@ -297,10 +331,10 @@ public final class Learner {
         // A learner asks regularly: it may not know the leader, and the leader may not know its address.
         boolean waiting = log.chosenSlot() < targetSlot
                 || (!membership.isVoter() && nowNanos - askedNanos >= LEARNERS_ASK_EVERY_NANOS);
-        boolean isLate =
-                waiting && !hasLeftWork() && nowNanos - askedNanos >= settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
+        boolean isLate = waiting && !hasLeftWork() && !isProposalOnItsWay() && nowNanos - askedNanos >= replyNanos();
         if (isLate && !host.isFetchingCheckpoint() && !sources().isEmpty()) {
-            askAnother(nowNanos);
+            source = host.lines().isBusy(source) ? source : peerAfter(source);
+            ask(nowNanos);
         }
         if (nowNanos - recordedNanos >= RECORD_EVERY_NANOS) {
             recordedNanos = nowNanos;

@@ -42,8 +42,8 @@ final class LogSender {
      * @param installedSlot up to this slot the journal may hold values that were not chosen
      */
     void serve(int peer, long fromSlot, long installedSlot, long nowNanos) {
-        CatchUpWindow window = windows.computeIfAbsent(peer, first -> new CatchUpWindow(mostChunks, retryNanos));
-        window.asked(fromSlot, nowNanos);
+        CatchUpWindow window = windows.computeIfAbsent(peer, first -> new CatchUpWindow(mostChunks));
+        window.asked(fromSlot, retryNanos + host.lines().delayNanos(peer), nowNanos);
         if (fromSlot > log.chosenSlot()) {
             // The answer tells the peer how far this replica is.
             send(peer, window, List.of());

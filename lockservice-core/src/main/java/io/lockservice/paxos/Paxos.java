@@ -151,6 +151,7 @@ public final class Paxos {
         }
         if (message instanceof PaxosMessage.Accept accept) {
             if (!leadership.isDiskBehind() && !learner.isFarBehind() && acceptor.accept(from, accept, nowNanos)) {
+                learner.proposed(accept.slot());
                 leadership.follow(from, accept.number(), accept.chosenSlot(), nowNanos);
             }
         } else if (message instanceof PaxosMessage.Accepted accepted) {

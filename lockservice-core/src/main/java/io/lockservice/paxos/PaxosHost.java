@@ -4,6 +4,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
+import io.lockservice.wire.Lines;
 
 /** The replica, as consensus uses it. Called within a step only. */
 public interface PaxosHost {
@@ -16,6 +17,11 @@ public interface PaxosHost {
      */
     default boolean readsLeases(int leader) {
         return true;
+    }
+
+    /** How slow the connections from the peers are. */
+    default Lines lines() {
+        return Lines.FAST;
     }
 
     /** Appends a record to the journal. */

@@ -152,7 +152,8 @@ public final class CellIdentity {
         PaxosMessage log = consensus(message);
         return log instanceof PaxosMessage.Heartbeat
                 || log instanceof PaxosMessage.Accept
-                || log instanceof PaxosMessage.ChosenEntries;
+                || log instanceof PaxosMessage.ChosenEntries
+                || (message instanceof Message.Piece piece && !piece.isOfCall());
     }
 
     /** For a sender without an id. It never takes the place of a member that still runs. */

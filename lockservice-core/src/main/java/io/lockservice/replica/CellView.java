@@ -3,11 +3,11 @@ package io.lockservice.replica;
 import io.lockservice.api.Reply;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.log.Configuration;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.PeerView;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 
 /**
  * The cell as one replica sees it. All status reports for operators are based on this, so that they agree.
@@ -17,7 +17,8 @@ import java.util.function.IntPredicate;
  * @param leader the current leader as far as it knows, 0 for none
  * @param chosenSlot the end of its own chosen prefix
  * @param peers what it knows about another replica. Not called for itself
- * @param isDiskLow whether a replica has reported that its disk is nearly full
+ * @param rooms the disk space that a replica has reported
+ * @param reported what a replica says of its own health
  */
 record CellView(
         Configuration configuration,
@@ -25,11 +26,20 @@ record CellView(
         int leader,
         long chosenSlot,
         IntFunction<PeerView> peers,
-        IntPredicate isDiskLow) {
+        IntFunction<DiskSpace> rooms,
+        IntFunction<Reply.ReplicaHealth> reported) {
+    static final String SILENT = "does not answer the leader";
+
     /** The status of the cell, with the counts of {@code state}. */
     Reply.CellState describe(StateMachine state) {
         return new Reply.CellState(
-                replicas(), faultTolerance(), state.sessionCount(), state.nodeCount(), state.lockCount());
+                replicas(),
+                faultTolerance(),
+                state.sessionCount(),
+                state.nodeCount(),
+                state.lockCount(),
+                null,
+                health());
     }
 
     /** The members, ascending by id. */
@@ -37,25 +47,39 @@ record CellView(
         return configuration.members().stream().map(this::describe).toList();
     }
 
-    /**
-     * How many more voters may fail before the cell can no longer decide: the voters that respond to the leader,
-     * including itself, minus a majority. A silent voter counts as failed. Never below 0. {@link
-     * Reply.CellState#UNKNOWN_TOLERANCE} if this replica does not lead, because a follower does not know who responds.
-     */
+    /** See {@link Spares#faultTolerance}. {@link Reply.CellState#UNKNOWN_TOLERANCE} if this replica does not lead. */
     int faultTolerance() {
         if (leader != self) {
             return Reply.CellState.UNKNOWN_TOLERANCE;
         }
-        int answering = 0;
-        for (int voter : configuration.voters()) {
-            answering += answers(of(voter)) ? 1 : 0;
-        }
-        return Math.max(0, answering - configuration.majority());
+        List<Reply.ReplicaState> voters = replicas().stream()
+                .filter(each -> configuration.isVoter(each.id()))
+                .toList();
+        return new Spares(voters, health()).faultTolerance();
     }
 
-    /** A new leader does not treat any follower as silent yet, so a follower must also have reported its chosen prefix. */
-    private static boolean answers(PeerView view) {
-        return view.reachable() && view.chosenSlot() >= 0;
+    /** The health of the members, ascending by id. */
+    List<Reply.ReplicaHealth> health() {
+        return configuration.ids().stream()
+                .map(reported::apply)
+                .map(said -> new Reply.ReplicaHealth(said.id(), problem(said), said.priority(), said.links()))
+                .toList();
+    }
+
+    /** The leader sees for itself who answers and keeps up, also among replicas of earlier versions, which report nothing. */
+    private String problem(Reply.ReplicaHealth said) {
+        if (leader != self || said.id() == self) {
+            return said.problem();
+        }
+        PeerView view = peers.apply(said.id());
+        // A new leader does not treat any follower as silent yet, so a follower must also have reported its chosen
+        // prefix.
+        if (!view.reachable() || view.chosenSlot() < 0) {
+            return SILENT;
+        } else if (rooms.apply(said.id()) == DiskSpace.NONE) {
+            return "has a full disk";
+        }
+        return view.keepsUp() || !said.problem().isEmpty() ? said.problem() : "is behind with the log";
     }
 
     private Reply.ReplicaState describe(Member member) {
@@ -74,10 +98,10 @@ record CellView(
                 view.chosenSlot(),
                 lag,
                 view.lastHeardMs(),
-                isDiskLow.test(id));
+                rooms.apply(id) != DiskSpace.ENOUGH);
     }
 
     private PeerView of(int id) {
-        return id == self ? new PeerView(true, chosenSlot, 0) : peers.apply(id);
+        return id == self ? new PeerView(true, chosenSlot, 0, true) : peers.apply(id);
     }
 }

@@ -30,6 +30,7 @@ import io.lockservice.transfer.SnapshotSender;
 import io.lockservice.transfer.TransferHost;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Lines;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class CheckpointDuties implements TransferHost {
     private final Paxos paxos;
     private final Leadership leadership;
     private final Outbox outbox;
+    private final Lines lines;
     private final CheckpointPolicy policy;
     private final SnapshotSender sender;
     private final SnapshotReceiver transfer;
@@ -70,12 +72,14 @@ final class CheckpointDuties implements TransferHost {
             StateMachine state,
             Paxos paxos,
             Outbox outbox,
+            Lines lines,
             RandomGenerator random) {
         this.settings = settings;
         this.state = state;
         this.paxos = paxos;
         this.leadership = paxos.leadership();
         this.outbox = outbox;
+        this.lines = lines;
         snapshotConfiguration = settings.configuration();
         policy = new CheckpointPolicy(settings.values(), recovered.kept(), random);
         sender = new SnapshotSender(this, settings.values().getInt(PAXOS_CHUNK_BYTES), policy.newest());
@@ -326,6 +330,11 @@ final class CheckpointDuties implements TransferHost {
     @Override
     public void send(int to, TransferMessage message) {
         outbox.add(new Effect.Send(to, new Message.Transferring(message)));
+    }
+
+    @Override
+    public Lines lines() {
+        return lines;
     }
 
     @Override

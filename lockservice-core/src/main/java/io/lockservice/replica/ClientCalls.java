@@ -20,6 +20,7 @@ import io.lockservice.leader.LeaderTerm;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Lines;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class ClientCalls implements GatewayHost {
     private final Leadership leadership;
     private final Supplier<LeaderTerm> term;
     private final Versions versions;
+    private final Lines lines;
     private final Outbox outbox;
     private final Reads reads;
     private final Gateway gateway;
@@ -49,6 +51,7 @@ final class ClientCalls implements GatewayHost {
             Leadership leadership,
             Supplier<LeaderTerm> term,
             Versions versions,
+            Lines lines,
             Outbox outbox,
             Reads reads) {
         this.self = settings.replicaId();
@@ -57,6 +60,7 @@ final class ClientCalls implements GatewayHost {
         this.leadership = leadership;
         this.term = term;
         this.versions = versions;
+        this.lines = lines;
         this.outbox = outbox;
         this.reads = reads;
         this.gateway = new Gateway(
@@ -201,6 +205,7 @@ final class ClientCalls implements GatewayHost {
                     : new Reply.KeptAlive(kept.leaseMs(), kept.remainingMs(), kept.events());
         } else if (reply instanceof Reply.CellState cell) {
             Reply.CellState known = versions.knows(replica, Feature.LOW_DISKS) ? cell : cell.withoutDisks();
+            known = versions.knows(replica, Feature.PEER_REPORTS) ? known : known.withHealth(null);
             return versions.knows(replica, Feature.LEVELS) ? known : known.withLevel(null);
         } else if (reply instanceof Reply.Failed failed
                 && failed.problem().code() == ProblemCode.QUOTA_EXCEEDED
@@ -259,6 +264,11 @@ final class ClientCalls implements GatewayHost {
     @Override
     public long leaderSequence() {
         return leadership.leaderSequence();
+    }
+
+    @Override
+    public boolean isLineBusy(int leader) {
+        return lines.isBusy(leader);
     }
 
     @Override

@@ -9,7 +9,9 @@ import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.replica.peers.PeerReport;
 import io.lockservice.transfer.TransferMessage;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,7 @@ public sealed interface Message {
     }
 
     /**
-     * Identifies a large message, so that a retransmission replaces a copy that is still waiting to be sent. A call and
+     * Identifies a large message, so that the line carries only one of its transmissions. A call and
      * its {@link CallGone} have the same key. Null for other messages.
      */
     default @Nullable Object subject() {
@@ -47,9 +49,12 @@ public sealed interface Message {
         } else if (this instanceof Transferring file && file.message() instanceof TransferMessage.Fetched fetched) {
             return List.of(fetched.chunk().name(), fetched.chunk().offset());
         } else if (this instanceof Consensus log && log.message() instanceof PaxosMessage.Accept accept) {
-            return accept.slot();
+            return List.of(accept.number(), accept.slot());
+        } else if (this instanceof Consensus log && log.message() instanceof PaxosMessage.Promise promise) {
+            return List.of(promise.fromSlot(), promise.number());
+        } else if (this instanceof ForwardAnswer answer) {
+            return List.of(answer.incarnation(), answer.callId(), answer.sequence());
         }
-        // Not the bare slot: a chunk that took the place of that slot's Accept would overtake the chunk before it.
         return this instanceof Consensus log
                         && log.message() instanceof PaxosMessage.ChosenEntries chosen
                         && !chosen.entries().isEmpty()
@@ -106,6 +111,39 @@ public sealed interface Message {
 
     /** About bootstrapping a cell and joining it. */
     record Bootstrapping(BootstrapMessage message) implements Message {}
+
+    /** Tells a peer how the sender is, and whom it hears. */
+    record Report(PeerReport report) implements Message {}
+
+    /** Tells a peer whether entries of the log or chunks of a checkpoint still wait for the line to it. */
+    record Backlog(boolean exists) implements Message {}
+
+    /**
+     * A part of an encoded message that would occupy a slow line for too long. The bus joins the parts, so a replica never gets one.
+     *
+     * @param isOfCall whether the message is a call or an answer. The pieces of other messages overtake these
+     * @param checksum of the whole message, which identifies it
+     * @param length of the whole message
+     * @param offset of {@code bytes} in it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // The methods below compare the bytes.
+    record Piece(boolean isOfCall, long checksum, int length, int offset, byte[] bytes) implements Message {
+        /** No message is longer. */
+        public static final int MOST_LENGTH = 16 << 20;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Piece piece
+                    && List.of(isOfCall, checksum, length, offset)
+                            .equals(List.of(piece.isOfCall, piece.checksum, piece.length, piece.offset))
+                    && Arrays.equals(bytes, piece.bytes);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(checksum) + offset;
+        }
+    }
 
     /** Tells the leader how much disk space the sender has. */
     record Room(DiskSpace room) implements Message {}

@@ -14,6 +14,7 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.PaxosMessageCodec;
 import io.lockservice.replica.Message.Finding;
+import io.lockservice.replica.peers.PeerReport;
 import io.lockservice.request.Footprint;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.transfer.TransferMessageCodec;
@@ -50,6 +51,9 @@ public final class MessageCodec {
     private static final int CHECK_AGAIN = 18;
     private static final int CHECKED_AGAIN = 19;
     private static final int CHECK_FINDING = 20;
+    private static final int REPORT = 21;
+    private static final int BACKLOG = 22;
+    private static final int PIECE = 23;
 
     private MessageCodec() {}
 
@@ -68,6 +72,10 @@ public final class MessageCodec {
             return Footprint.of(forward.call().request()).feature();
         } else if (message instanceof Message.StateDigest || message instanceof Message.HeapFull) {
             return Feature.REPORTS;
+        } else if (message instanceof Message.Report) {
+            return Feature.PEER_REPORTS;
+        } else if (message instanceof Message.Backlog || message instanceof Message.Piece) {
+            return Feature.PIECES;
         } else if (message instanceof Message.HeapSize) {
             return Feature.TOLD_HEAPS;
         } else if (message instanceof Message.Delayed) {
@@ -110,6 +118,13 @@ public final class MessageCodec {
             out.number(outdated.callId()).number(outdated.sequence());
         } else if (message instanceof Message.CallGone gone) {
             out.tag(KEEP_ALIVE_GONE).number(gone.incarnation()).number(gone.callId());
+        } else if (message instanceof Message.Report said) {
+            said.report().write(out.tag(REPORT));
+        } else if (message instanceof Message.Backlog backlog) {
+            out.tag(BACKLOG).bool(backlog.exists());
+        } else if (message instanceof Message.Piece piece) {
+            out.tag(PIECE).bool(piece.isOfCall()).number(piece.checksum());
+            out.number(piece.length()).number(piece.offset()).bytes(piece.bytes());
         } else if (message instanceof Message.HeapFull) {
             out.tag(HEAP_FULL);
         } else if (message instanceof Message.HeapSize size) {
@@ -199,10 +214,21 @@ public final class MessageCodec {
             case FIRST_STATE_DIGEST -> new Message.StateDigest(Version.FIRST, in.number(), in.fixed64());
             case STATE_DIGEST -> new Message.StateDigest(in.smallNumber(), in.number(), in.fixed64());
             case ROOM -> new Message.Room(readRoom(in));
+            case REPORT -> new Message.Report(PeerReport.read(in));
+            case BACKLOG -> new Message.Backlog(in.bool());
+            case PIECE -> readPiece(in);
             case HEAP_FULL -> new Message.HeapFull();
             case HEAP_SIZE -> new Message.HeapSize(in.number());
             default -> throw new WireException("no message has the tag " + tag);
         };
+    }
+
+    private static Message readPiece(WireReader in) {
+        Message.Piece piece = new Message.Piece(in.bool(), in.number(), in.smallNumber(), in.smallNumber(), in.bytes());
+        if (piece.length() > Message.Piece.MOST_LENGTH || piece.bytes().length > piece.length() - piece.offset()) {
+            throw new WireException("a piece that fits into no message");
+        }
+        return piece;
     }
 
     private static Message readForward(int tag, @Nullable String forget, WireReader in) {

@@ -2,6 +2,7 @@ package io.lockservice.replica;
 
 import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
@@ -34,9 +35,12 @@ import io.lockservice.paxos.PaxosHost;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.peers.DiskRooms;
 import io.lockservice.replica.peers.FullHeaps;
+import io.lockservice.replica.peers.Links;
+import io.lockservice.replica.peers.PeerReport;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.settings.MemoryBudget;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Lines;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,10 +89,13 @@ public final class Replica {
     private final DiskRooms rooms;
     private final FullHeaps heaps;
     private final Versions versions;
+    private final Links links;
+    private final PreferredLeader preferred;
     private final VersionDuties levels;
     private final CellIdentity identity;
     private final Pace pace;
     private CallObserver observer = CallObserver.NONE;
+    private boolean isStopping;
     private long nowNanos;
 
     /** What this step has applied, see {@link #CHUNKS_IN_A_STEP}. */
@@ -137,6 +144,14 @@ public final class Replica {
                 ? new StateMachine(settings.cell(), settings.earlier().maxContentBytes())
                 : restored.state();
         reads = new Reads(this::read, state::sessionCount);
+        versions = new Versions(self, settings.dataIncarnation(), settings.version());
+        links = new Links(
+                self,
+                settings.incarnation(),
+                settings.priority(),
+                versions,
+                (to, report) -> outbox.add(new Effect.Send(to, new Message.Report(report))),
+                nowNanos);
         SplittableRandom forCheckpoints = random.split();
         paxos = new Paxos(
                 settings.configuration().unfounded(),
@@ -145,10 +160,10 @@ public final class Replica {
                 new ConsensusHost(),
                 random.split());
         leadership = paxos.leadership();
-        checkpoints = new CheckpointDuties(settings, recovered, state, paxos, outbox, forCheckpoints);
+        checkpoints = new CheckpointDuties(settings, recovered, state, paxos, outbox, links, forCheckpoints);
+        preferred = new PreferredLeader(settings.priority(), settings.values().get(PAXOS_LEASE_MS), leadership);
         rooms = new DiskRooms(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
         heaps = new FullHeaps(self, paxos, state::firmHeapBytes, new HeapReports());
-        versions = new Versions(self, settings.dataIncarnation(), settings.version());
         levels = new VersionDuties(settings, state, paxos, versions, this::administered);
         identity = new CellIdentity(settings, recovered.backup() != null, paxos, state::level);
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
@@ -160,7 +175,7 @@ public final class Replica {
         digests = new DigestDuties(settings, state, paxos, outbox, () -> term.isServing());
         elapsed = new ElapsedTimes(
                 session -> term.leaseRemainingMs(session), token -> term.delayRemainingMs(token), nowNanos);
-        calls = new ClientCalls(settings, state, elapsed, leadership, () -> term, versions, outbox, reads);
+        calls = new ClientCalls(settings, state, elapsed, leadership, () -> term, versions, links, outbox, reads);
         gateway = calls.gateway();
 
         outbox.at(nowNanos);
@@ -197,6 +212,7 @@ public final class Replica {
         nowNanos = nanos;
         outbox.at(nanos);
         elapsed.at(nanos);
+        links.at(nanos);
         identity.listened(Math.min(pauseNanos, STALL_NANOS));
         calls.at(nanos, isLate ? pauseNanos : 0);
         if (pauseNanos >= STALL_NANOS) {
@@ -266,12 +282,13 @@ public final class Replica {
         return isSooner ? nowNanos + gatheringNanos : pace.dueNanos();
     }
 
-    /** Heartbeats and their answers arrive all the time, and what they change is handled at once. */
+    /** Heartbeats, their answers and reports arrive all the time, and what they change is handled at once. */
     private static boolean isRoutine(Input input) {
-        return input instanceof Input.Received received
-                && received.message() instanceof Message.Consensus consensus
-                && (consensus.message() instanceof PaxosMessage.Heartbeat
-                        || consensus.message() instanceof PaxosMessage.HeartbeatAnswer);
+        Message message = input instanceof Input.Received received ? received.message() : null;
+        return message instanceof Message.Report
+                || (message instanceof Message.Consensus consensus
+                        && (consensus.message() instanceof PaxosMessage.Heartbeat
+                                || consensus.message() instanceof PaxosMessage.HeartbeatAnswer));
     }
 
     private void checkDeadlines() {
@@ -286,11 +303,19 @@ public final class Replica {
         rooms.tick(nowNanos);
         heaps.tick(nowNanos);
         gateway.follow(state.incarnationOf(settings.replicaId()));
+        reportToPeers();
         lastSeen = describeCell();
+        preferred.tick(lastSeen, nowNanos);
         lastLocks = elapsed.locks(state);
         if (paxos.isRemoved()) {
             outbox.add(new Effect.StopReplica("this replica was removed from the cell", false));
         }
+    }
+
+    private void reportToPeers() {
+        boolean canWrite = rooms.own() != DiskSpace.NONE
+                && outbox.unsyncedNanos() < settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
+        links.tick(configuration().ids(), new PeerReport.Condition(canWrite, isStopping, term.isServing()));
     }
 
     /**
@@ -311,6 +336,7 @@ public final class Replica {
         if (input instanceof Input.Received received) {
             versions.told(received.from(), received.dataIncarnation(), received.version());
             if (!levels.isRefused(received.from())) {
+                links.heard(received.from());
                 received(received.from(), received.dataIncarnation(), received.message());
             }
         } else if (input instanceof Input.Durable durable) {
@@ -324,7 +350,7 @@ public final class Replica {
         } else if (input instanceof Input.ClockJumped) {
             leadership.clockJumped(nowNanos);
         } else if (input instanceof Input.Resign) {
-            leadership.resign(leadership.successor(), nowNanos);
+            leadership.resign(preferred.successor(lastSeen), nowNanos);
         } else if (input instanceof Input.LeaseOver over) {
             term.leaseOver(over.session());
         } else if (input instanceof Input.DiskRoomChanged changed) {
@@ -350,6 +376,7 @@ public final class Replica {
             if (input instanceof Input.TransferFailed) {
                 bootstrap.failed();
             }
+            isStopping |= input instanceof Input.Stopping;
             checkpoints.take(ofCheckpoints, nowNanos);
         } else {
             throw new InvariantViolation(Check.noCaseFor(input));
@@ -363,6 +390,11 @@ public final class Replica {
             bootstrap.received(from, dataIncarnation, other.message(), nowNanos);
         } else if (message instanceof Message.Transferring transferring) {
             checkpoints.received(from, transferring.message(), nowNanos);
+        } else if (message instanceof Message.Report said) {
+            links.received(from, said.report());
+            reportToPeers();
+        } else if (message instanceof Message.Backlog backlog) {
+            links.backlog(from, backlog.exists());
         } else if (message instanceof Message.Room said) {
             rooms.received(from, said.room(), nowNanos);
         } else if (message instanceof Message.HeapFull) {
@@ -394,7 +426,8 @@ public final class Replica {
                         leadership.leader(),
                         paxos.chosenSlot(),
                         id -> leadership.view(id, nowNanos),
-                        rooms::isLow)
+                        rooms::room,
+                        id -> links.healthOf(id, configuration().ids()))
                 .describe(state)
                 .withLevel(levels.describe());
     }
@@ -494,9 +527,10 @@ public final class Replica {
                     ? "no leader is known; the cell has none, or this replica is cut off from it"
                     : unfounded;
         }
-        return paxos.isCaughtUp()
-                ? ""
-                : "this replica is catching up with what the others have decided; wait until it has";
+        if (!paxos.isCaughtUp()) {
+            return "this replica is catching up with what the others have decided; wait until it has";
+        }
+        return leader == settings.replicaId() ? "" : links.obstacleAt(leader);
     }
 
     /** Whether this replica could answer a linearizable read at {@code nanos} without asking others. For tests. */
@@ -588,6 +622,11 @@ public final class Replica {
         @Override
         public boolean readsLeases(int leader) {
             return versions.knows(leader, Feature.TOLD_LEASES);
+        }
+
+        @Override
+        public Lines lines() {
+            return links;
         }
 
         @Override

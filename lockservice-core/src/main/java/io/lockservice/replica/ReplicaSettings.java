@@ -18,6 +18,7 @@ import io.lockservice.wire.Version;
  *     no voters if this replica was in a cell before
  * @param seed of all pseudorandom decisions
  * @param values the settings of the operator
+ * @param priority the replica with the highest one is the preferred leader
  * @param nodesPerStep number of nodes that a checkpoint copies per step. This keeps a step well below a millisecond,
  *     however large the cell is
  * @param chunkSize see {@link io.lockservice.cell.command.Command.Continue#chunkSize}
@@ -33,6 +34,7 @@ public record ReplicaSettings(
         Configuration configuration,
         long seed,
         Settings values,
+        int priority,
         int nodesPerStep,
         int chunkSize,
         long noteEveryMs,
@@ -63,6 +65,7 @@ public record ReplicaSettings(
                 configuration,
                 seed,
                 values,
+                0,
                 USUAL_NODES_PER_STEP,
                 USUAL_CHUNK_SIZE,
                 USUAL_NOTE_EVERY_MS,
@@ -80,10 +83,29 @@ public record ReplicaSettings(
                 processes.hadOtherData() ? configuration.unfounded() : configuration,
                 seed,
                 values,
+                priority,
                 nodesPerStep,
                 chunkSize,
                 noteEveryMs,
                 processes,
+                version);
+    }
+
+    /** The same settings with another priority. */
+    public ReplicaSettings withPriority(int other) {
+        return new ReplicaSettings(
+                cell,
+                replicaId,
+                incarnation,
+                dataIncarnation,
+                configuration,
+                seed,
+                values,
+                other,
+                nodesPerStep,
+                chunkSize,
+                noteEveryMs,
+                earlier,
                 version);
     }
 
@@ -97,6 +119,7 @@ public record ReplicaSettings(
                 configuration,
                 seed,
                 values,
+                priority,
                 nodesPerStep,
                 chunkSize,
                 noteEveryMs,

@@ -106,7 +106,7 @@ public final class SnapshotReceiver {
     }
 
     private void fetch(CheckpointName wanted, long nowNanos) {
-        tries++;
+        tries = host.lines().isBusy(sender) ? 1 : tries + 1;
         askedNanos = nowNanos;
         host.send(sender, new TransferMessage.Fetch(wanted, offset));
     }
@@ -147,7 +147,8 @@ public final class SnapshotReceiver {
         CheckpointName wanted = name;
         CheckpointName offer = leadersOffer;
         if (wanted != null && !waitingForDisk) {
-            if (wanted.slot() <= chosenSlot || (tries >= TRIES && isLate(nowNanos))) {
+            if (wanted.slot() <= chosenSlot
+                    || (tries >= TRIES && isLate(nowNanos) && !host.lines().isBusy(sender))) {
                 name = null;
             } else if (isLate(nowNanos)) {
                 fetch(wanted, nowNanos);
@@ -161,6 +162,6 @@ public final class SnapshotReceiver {
     }
 
     private boolean isLate(long nowNanos) {
-        return nowNanos - askedNanos >= retryNanos;
+        return nowNanos - askedNanos >= retryNanos + host.lines().delayNanos(sender);
     }
 }

@@ -2,11 +2,17 @@ package io.lockservice.transfer;
 
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
+import io.lockservice.wire.Lines;
 
 /** The replica, as {@link SnapshotSender} and {@link SnapshotReceiver} use it. Called within a step only. */
 public interface TransferHost {
     /** Sends a message, which may be lost. */
     void send(int to, TransferMessage message);
+
+    /** How slow the connections from the peers are. */
+    default Lines lines() {
+        return Lines.FAST;
+    }
 
     /** Reads a chunk of one of this replica's checkpoints for {@code peer}. The result goes to {@link SnapshotSender#chunkRead}. */
     void readChunk(int peer, CheckpointName name, long offset, int maxBytes);

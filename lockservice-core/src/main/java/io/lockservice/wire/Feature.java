@@ -126,7 +126,13 @@ public enum Feature {
     TIMER_NOTES(9, Feature.NO_RULES, Start.AFTER_FINISH),
 
     /** The cell has an id, which replicas send with their messages. */
-    CELL_IDS(9);
+    CELL_IDS(9),
+
+    /** A large message travels in pieces on a slow line, and its sender says that more is waiting. */
+    PIECES(9),
+
+    /** Replicas tell each other whom they hear, whether they can write, and their priority. The state of the cell shows that. */
+    PEER_REPORTS(9);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

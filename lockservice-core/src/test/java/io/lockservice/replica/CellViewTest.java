@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.api.Reply;
 import io.lockservice.log.Configuration;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.PeerView;
 import java.util.HashMap;
@@ -18,20 +19,31 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class CellViewTest {
     private static final int SELF = 1;
     private static final long CHOSEN = 100;
-    private static final int LOW_ON_DISK = 4;
-    private static final PeerView ANSWERING = new PeerView(true, 98, 7);
-    private static final PeerView SILENT = new PeerView(false, 60, 4_000);
-    private static final PeerView NEVER_HEARD = new PeerView(true, -1, 20);
+    private static final PeerView ANSWERING = new PeerView(true, 98, 7, true);
+    private static final PeerView SILENT = new PeerView(false, 60, 4_000, true);
+    private static final PeerView NEVER_HEARD = new PeerView(true, -1, 20, true);
 
     /** Replicas {@code SELF} to {@code voters} vote, those above up to {@code members} learn; all others answer. */
     private final Map<Integer, PeerView> peers = new HashMap<>();
+
+    private final Map<Integer, DiskSpace> rooms = new HashMap<>();
 
     private CellView seen(int voters, int members, int leader) {
         Configuration configuration = new Configuration(IntStream.rangeClosed(1, members)
                 .mapToObj(id -> new Member(id, 0, id <= voters, "host" + id, 7400 + id, 7300 + id))
                 .toList());
+        return seen(configuration, leader);
+    }
+
+    private CellView seen(Configuration configuration, int leader) {
         return new CellView(
-                configuration, SELF, leader, CHOSEN, id -> peers.getOrDefault(id, ANSWERING), id -> id == LOW_ON_DISK);
+                configuration,
+                SELF,
+                leader,
+                CHOSEN,
+                id -> peers.getOrDefault(id, ANSWERING),
+                id -> rooms.getOrDefault(id, DiskSpace.ENOUGH),
+                id -> new Reply.ReplicaHealth(id, "", 0, List.of()));
     }
 
     @ParameterizedTest
@@ -56,8 +68,20 @@ final class CellViewTest {
     void aVoterThatNeverSaidAnythingDoesNotCount() {
         peers.put(2, NEVER_HEARD);
         assertEquals(0, seen(3, 3, SELF).faultTolerance());
-        peers.put(2, new PeerView(true, 0, 20));
+        peers.put(2, new PeerView(true, 0, 20, true));
         assertEquals(1, seen(3, 3, SELF).faultTolerance(), "an empty log is as good as any");
+    }
+
+    @Test
+    void aVoterThatAnswersButCannotWriteDoesNotCount() {
+        peers.put(2, new PeerView(true, 60, 7, false));
+        rooms.put(3, DiskSpace.NONE);
+        assertEquals(0, seen(5, 5, SELF).faultTolerance());
+        assertEquals(
+                List.of("", "is behind with the log", "has a full disk", "", ""),
+                seen(5, 5, SELF).health().stream()
+                        .map(Reply.ReplicaHealth::problem)
+                        .toList());
     }
 
     @Test
@@ -79,7 +103,7 @@ final class CellViewTest {
                 new Member(3, 0, true, "three", 3, 3),
                 new Member(4, 0, true, "four", 4, 4)));
         peers.put(4, SILENT);
-        CellView seen = new CellView(others, SELF, SELF, CHOSEN, id -> peers.getOrDefault(id, ANSWERING), id -> false);
+        CellView seen = seen(others, SELF);
         assertEquals(0, seen.faultTolerance());
     }
 
@@ -92,7 +116,8 @@ final class CellViewTest {
     @Test
     void everyReplicaHasARoleAndALag() {
         peers.put(3, SILENT);
-        peers.put(4, new PeerView(true, 103, 1));
+        rooms.put(4, DiskSpace.LOW);
+        peers.put(4, new PeerView(true, 103, 1, true));
         peers.put(5, NEVER_HEARD);
         List<Reply.ReplicaState> told = seen(3, 5, SELF).replicas();
         assertEquals(

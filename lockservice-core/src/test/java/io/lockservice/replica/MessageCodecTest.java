@@ -26,6 +26,7 @@ import io.lockservice.log.Configurations;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.replica.peers.PeerReport;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
@@ -66,6 +67,10 @@ class MessageCodecTest {
                 new Message.StateDigest(Version.FIRST + 1, 300, -9),
                 new Message.CheckAgain(7, new Name("/ls/sim/services/web/a")),
                 new Message.CheckedAgain(7, Message.Finding.FAILED, "the check got HTTP 503", "4-ab"),
+                new Message.Report(new PeerReport(
+                        9, -1, 0, 7, 0, new PeerReport.Condition(true, false, true), 2, Map.of(2, -1, 3, 40))),
+                new Message.Backlog(true),
+                new Message.Piece(true, 77, 10, 4, new byte[] {1, 2, 3}),
                 new Message.HeapFull(),
                 new Message.HeapSize(32 << 20),
                 new Message.Room(DiskSpace.ENOUGH),

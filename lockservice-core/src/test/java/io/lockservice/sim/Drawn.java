@@ -110,6 +110,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(
                 Feature.FRESH_CHECKPOINTS,
                 message instanceof Message.Transferring file && file.message() instanceof TransferMessage.Behind);
+        use(Feature.PEER_REPORTS, message instanceof Message.Report);
         use(Feature.TOLD_HEAPS, message instanceof Message.HeapSize);
         use(Feature.TOLD_READERS, message instanceof Message.Delayed);
         use(
@@ -117,6 +118,11 @@ final class Drawn implements Observer, ChosenLog.Reader {
                 message instanceof Message.Consensus consensus
                         && consensus.message() instanceof PaxosMessage.Accepted accepted
                         && accepted.leaseMs() > 0);
+    }
+
+    @Override
+    public void arrived(int from, Host host, Message message) {
+        use(Feature.PIECES, message instanceof Message.Backlog);
     }
 
     @Override

@@ -77,6 +77,7 @@ final class Nemesis {
         upgrades.complete();
         cluster.network().release();
         cluster.network().mend();
+        cluster.network().widen();
         cluster.network().weather(Weather.CALM);
         for (Host host : cluster.hosts()) {
             host.disk().speed(plan.conditions().syncNanos());
@@ -85,6 +86,7 @@ final class Nemesis {
             if (plan.guards().smallHeaps()) {
                 host.limitHeap(1 << 30);
             }
+            host.loseReports(false);
             host.callOff();
             host.goOn();
             host.start();
@@ -171,6 +173,10 @@ final class Nemesis {
             case RETURN_LATE -> {
                 returnLate(host);
                 return;
+            }
+            case SLOW_LINE -> {
+                cluster.network().narrow(host.id(), 1_000 + random.nextLong(30_000), random.nextLong(75 * MS), 100);
+                later(4_000, cluster.network()::widen);
             }
             case STOP_IN_ORDER -> stopInOrder(host);
             case LATE_LEADER -> {

@@ -110,7 +110,10 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         RETURN_LATE,
 
         /** Stop a replica in an orderly way, perhaps without room for a last checkpoint. Only such runs have early ones that no peer wants. */
-        STOP_IN_ORDER
+        STOP_IN_ORDER,
+
+        /** Give the links of one replica a small bandwidth for a while. */
+        SLOW_LINE
     }
 
     /** Drawn after the older faults, so that older seeds keep their runs. */
@@ -241,6 +244,16 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
             more.remove(Fault.UPGRADE);
         }
         return new Plan(conditions.with(eager).withSpares(spares), crowd, more, calmMs, safetyMs + 2_000, versions);
+    }
+
+    /** The same plan with slow lines. */
+    Plan overSites() {
+        if (isForgetful()) {
+            return this;
+        }
+        Set<Fault> more = EnumSet.of(Fault.SLOW_LINE);
+        more.addAll(faults);
+        return new Plan(conditions, crowd, more, calmMs, safetyMs, guards);
     }
 
     /**

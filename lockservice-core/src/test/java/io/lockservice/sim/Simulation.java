@@ -85,6 +85,12 @@ public final class Simulation {
      */
     private static final long FIRST_RESTORING = 10_000_000;
 
+    /** After this seed, lines get slow, replicas have priorities, and a run ends with the checks of {@link TrueHealth}. */
+    private static final long FIRST_OVER_SITES = 20_000_000;
+
+    /** A replica must be fit for 30 leases before it gets the lead. One with a middle priority may get it first. */
+    private static final long PREFERRED_WITHIN_MS = 2L * 30 * Plan.LONGEST_LEASE_MS + FETCH_WITHIN_MS;
+
     private static final long MILLION = 1_000_000;
 
     /** This million of seeds has some that were recorded as runs that skip the log. They keep their runs. */
@@ -116,7 +122,8 @@ public final class Simulation {
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
         boolean skips = Math.abs(seed) > FIRST_SKIPPING && (!isRestoring(seed) || Math.abs(seed) / MILLION % 2 == 1);
-        plan = skips ? brief.skippingLog(forPlan, Math.abs(seed) % 4 >= 2) : brief;
+        Plan skipping = skips ? brief.skippingLog(forPlan, Math.abs(seed) % 4 >= 2) : brief;
+        plan = isOverSites(seed) ? skipping.overSites() : skipping;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -136,6 +143,8 @@ public final class Simulation {
         invariants.add(level);
         for (Host host : cluster.hosts()) {
             host.install(plan.guards().firstVersion());
+            host.loseReports(!isOverSites(seed));
+            host.prefer(isOverSites(seed) && !plan.isForgetful() ? forPlan.nextInt(3) : 0);
             host.allowContent(plan.guards().contentBytes(forPlan));
             if (plan.guards().smallHeaps()) {
                 host.limitHeap(50_000 + forPlan.nextInt(300_000));
@@ -187,6 +196,10 @@ public final class Simulation {
         return Math.abs(seed) > FIRST_RESTORING && Math.abs(seed) / MILLION != RECORDED_MILLION;
     }
 
+    private static boolean isOverSites(long seed) {
+        return Math.abs(seed) > FIRST_OVER_SITES;
+    }
+
     /**
      * The seed of run {@code number}. Every second seed is negative: in these runs followers learn late what was
      * chosen, which leaves more room for errors.
@@ -199,6 +212,12 @@ public final class Simulation {
     /** The same for the runs in which replicas return late and {@linkplain Plan#skippingLog skip the log}. */
     public static long skippingSeed(long number) {
         long seed = FIRST_RESTORING + MILLION + number;
+        return number % 2 == 0 ? -seed : seed;
+    }
+
+    /** The same for the runs {@linkplain #FIRST_OVER_SITES over sites}. */
+    public static long siteSeed(long number) {
+        long seed = FIRST_OVER_SITES + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
@@ -245,7 +264,9 @@ public final class Simulation {
         fallSilent();
         converge();
         explain();
-        if (isRestoring(seed) && Math.abs(seed) % 5 < 2) {
+        if (isOverSites(seed) && !plan.isForgetful()) {
+            checkHealth();
+        } else if (isRestoring(seed) && Math.abs(seed) % 5 < 2) {
             new SecondCell(cluster, invariants.decided(), new SplittableRandom(~seed), marks).live(backup);
         }
         marks.hit("began with version " + plan.guards().firstVersion());
@@ -361,6 +382,22 @@ public final class Simulation {
                         && status.appliedSlot() == first.appliedSlot()
                         && cluster.up(host.id()).digest() == digest;
             });
+        });
+    }
+
+    /** Checks what the cell says beside faults that last, and that a replica with the highest priority leads in the end. */
+    private void checkHealth() {
+        SplittableRandom random = new SplittableRandom(~seed);
+        for (int round = 0; round < 3; round++) {
+            new TrueHealth(cluster, plan.conditions().syncNanos(), random, marks).check();
+            serveAgain();
+        }
+        int highest = cluster.members().stream().mapToInt(Host::priority).max().orElse(0);
+        marks.hit(
+                cluster.host(cluster.awaitLeader()).priority() < highest ? "leader not preferred" : "leader preferred");
+        await(PREFERRED_WITHIN_MS, "the preferred replica does not lead", () -> {
+            int leader = cluster.leader();
+            return leader != 0 && cluster.host(leader).priority() == highest;
         });
     }
 

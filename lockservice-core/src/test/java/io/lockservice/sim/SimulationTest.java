@@ -36,6 +36,9 @@ class SimulationTest {
     /** The number of further runs, in which replicas skip the log. */
     private static final long SKIPPING_SEEDS = Long.getLong("sim.skippingSeeds", SEEDS / 8);
 
+    /** The number of further runs with slow lines, priorities and faults that last. */
+    private static final long SITE_SEEDS = Long.getLong("sim.siteSeeds", SEEDS / 8);
+
     /** With this variable the runs must also take every rare path. That fails if {@code sim.seeds} is too small. */
     private static final boolean IS_LONG =
             !System.getenv().getOrDefault("LONG_TESTS", "").isEmpty();
@@ -58,9 +61,12 @@ class SimulationTest {
             Lives.live(Long.parseLong(seed), System.out::println);
             return;
         }
-        Marks marks = liveOnAllCores(LongStream.concat(
-                LongStream.range(FIRST_SEED, FIRST_SEED + SKIPPING_SEEDS).map(Simulation::skippingSeed),
-                LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).map(Simulation::seed)));
+        Marks marks = liveOnAllCores(Stream.of(
+                        LongStream.range(FIRST_SEED, FIRST_SEED + SITE_SEEDS).map(Simulation::siteSeed),
+                        LongStream.range(FIRST_SEED, FIRST_SEED + SKIPPING_SEEDS)
+                                .map(Simulation::skippingSeed),
+                        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).map(Simulation::seed))
+                .flatMapToLong(seeds -> seeds));
         Map<String, Long> paths = new TreeMap<>(marks.counts());
         paths.keySet().removeIf(mark -> mark.startsWith(Drawn.LACKS));
         System.out.println("simulation of " + SEEDS + " seeds: " + paths);
@@ -134,7 +140,7 @@ class SimulationTest {
 
     private static void everythingWasDrawn(Marks marks) {
         List<String> lacking = marks.counts().keySet().stream()
-                .filter(mark -> mark.startsWith(Drawn.LACKS) && marks.of(mark) == SEEDS + SKIPPING_SEEDS)
+                .filter(mark -> mark.startsWith(Drawn.LACKS) && marks.of(mark) == SEEDS + SKIPPING_SEEDS + SITE_SEEDS)
                 .map(mark -> mark.substring(Drawn.LACKS.length()))
                 .toList();
         assertEquals(NEVER_DRAWN, lacking, "no run has used these; extend RandomRequests, or Drawn for a feature");
@@ -142,7 +148,7 @@ class SimulationTest {
 
     private static void everyRarePathWasTaken(Marks marks) {
         assertAll(Stream.of(Plan.Fault.values())
-                .filter(fault -> fault != Plan.Fault.RETURN_LATE && fault != Plan.Fault.STOP_IN_ORDER)
+                .filter(fault -> fault.compareTo(Plan.Fault.RETURN_LATE) < 0)
                 .map(Plan::livesWith)
                 .map(with ->
                         () -> assertTrue(marks.of(with) * 10 >= SEEDS, "there were " + marks.of(with) + " " + with)));
@@ -150,13 +156,20 @@ class SimulationTest {
         assertAll(Simulation.RELEASES.stream()
                 .map(version -> "began with version " + version)
                 .map(path -> () -> assertTrue(marks.of(path) >= 10, marks.of(path) + " cells " + path)));
-        // Only the few runs that skip the log can take these.
+        // Only the few runs that skip the log, or are over sites, can take these.
         assertAll(Stream.of(
                         "log skipped",
                         "change of members skipped",
                         "checkpoint written for a peer",
                         "early checkpoint replaced",
-                        "checkpoint at a stop")
+                        "checkpoint at a stop",
+                        Plan.livesWith(Plan.Fault.SLOW_LINE),
+                        "ready beside faults",
+                        "not ready beside faults",
+                        "tolerance 1 tried",
+                        "stop allowed",
+                        "stop refused",
+                        "leader not preferred")
                 .map(path -> () -> assertTrue(marks.of(path) > 0, path + " was never taken")));
         assertAll(Stream.of(
                         "backup restored",

@@ -212,6 +212,7 @@ public final class ReplyCodec {
             case 44 -> new Reply.OldFile(HistoryFields.version(in), Values.content(in));
             case 45 -> new Reply.HistoryRules(Fields.list(in, HistoryFields::rule));
             case 46 -> HistoryFields.plan(in);
+            case 47 -> ReplyFields.cellWithHealth(in);
             default -> throw Fields.unknown("reply", tag);
         };
     }

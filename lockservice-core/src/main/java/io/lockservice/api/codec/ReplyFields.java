@@ -71,7 +71,9 @@ final class ReplyFields {
         } else if (reply instanceof Reply.CellState cell) {
             Reply.CellLevel level = cell.level();
             boolean hasDisks = level != null || cell.replicas().stream().anyMatch(Reply.ReplicaState::diskLow);
-            Fields.list(out.tag(level != null ? 27 : hasDisks ? 25 : 17), cell.replicas(), ReplyFields::replica);
+            List<Reply.ReplicaHealth> health = level == null ? null : cell.health();
+            int tag = health != null ? 47 : level != null ? 27 : hasDisks ? 25 : 17;
+            Fields.list(out.tag(tag), cell.replicas(), ReplyFields::replica);
             out.number(cell.faultTolerance()).number(cell.sessions());
             out.number(cell.nodes()).number(cell.locks());
             if (hasDisks) {
@@ -86,7 +88,17 @@ final class ReplyFields {
                                 to.number(each.id()).number(each.version()).text(each.refusal()));
                 out.bool(level.closed());
             }
+            if (health != null) {
+                Fields.list(out, health, ReplyFields::health);
+            }
         }
+    }
+
+    private static void health(WireWriter out, Reply.ReplicaHealth health) {
+        Fields.list(
+                out.number(health.id()).text(health.problem()).number(health.priority()),
+                health.links(),
+                (to, link) -> to.number(link.from()).bool(link.isHeard()).number(link.roundTripMs() + 1L));
     }
 
     static void descendants(WireWriter out, Reply.Descendants page) {
@@ -256,6 +268,18 @@ final class ReplyFields {
                 .map(each -> each.withDiskLow(in.bool()))
                 .toList();
         return new Reply.CellState(replicas, cell.faultTolerance(), cell.sessions(), cell.nodes(), cell.locks());
+    }
+
+    static Reply.CellState cellWithHealth(WireReader in) {
+        return cellWithLevel(in).withHealth(Fields.list(in, ReplyFields::health));
+    }
+
+    private static Reply.ReplicaHealth health(WireReader in) {
+        return new Reply.ReplicaHealth(
+                in.smallNumber(),
+                in.text(),
+                in.smallNumber(),
+                Fields.list(in, from -> new Reply.Link(from.smallNumber(), from.bool(), from.smallNumber() - 1)));
     }
 
     static Reply.CellState cellWithLevel(WireReader in) {

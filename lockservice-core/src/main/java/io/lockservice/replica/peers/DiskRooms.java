@@ -109,12 +109,8 @@ public final class DiskRooms {
                 .ifPresent(successor -> leadership.resign(successor, nowNanos));
     }
 
-    /** Whether the disk of {@code replica} is full or nearly full, as far as this replica knows. */
-    public boolean isLow(int replica) {
-        return room(replica) != DiskSpace.ENOUGH;
-    }
-
-    private DiskSpace room(int replica) {
+    /** The disk space of {@code replica}, as far as this replica knows. */
+    public DiskSpace room(int replica) {
         if (replica == self) {
             return own;
         }

@@ -93,6 +93,7 @@ public final class Cluster {
                 configuration,
                 random.nextLong() >>> 8,
                 values,
+                0,
                 1 + Math.floorMod(seed, 3),
                 // No state is large enough for chunks.
                 1_000_000,

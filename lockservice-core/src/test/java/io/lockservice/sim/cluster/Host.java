@@ -67,6 +67,8 @@ public final class Host {
     private boolean followsFirstVersion;
     private long contentBytes = Settings.DEFAULT.get(QUOTAS_CONTENT_BYTES);
     private long heapBytes;
+    private int priority;
+    private boolean losesReports;
     private long incarnation;
     private final Set<Long> numbers = new HashSet<>();
     private long lastNumber;
@@ -176,6 +178,21 @@ public final class Host {
     /** Sets how often later processes note what is left of timers. */
     public void noteTimersEvery(long ms) {
         noteEveryMs = ms;
+    }
+
+    /** Sets the priority of later processes. */
+    public void prefer(int next) {
+        priority = next;
+    }
+
+    /** See {@link #prefer}. */
+    public int priority() {
+        return priority;
+    }
+
+    /** Sets whether the process sends no reports to its peers. Recorded seeds were drawn without them, and keep their runs. */
+    public void loseReports(boolean loses) {
+        losesReports = loses;
     }
 
     /** Sets the size of the chunks that later processes propose. */
@@ -290,6 +307,7 @@ public final class Host {
                                 false,
                                 followsFirstVersion,
                                 storedId))
+                .withPriority(priority)
                 .running(version);
         around.scheduler.after(clock.trueDuration(longestLeaseMs * Scheduler.MS), () -> {
             if (process == incarnation && subject != null) {
@@ -454,7 +472,11 @@ public final class Host {
         if (around.trace.isOn()) {
             inputs.forEach(input -> note("<- " + input));
         }
-        List<Effect> effects = wording.run(() -> now.step(inputs, localNow()));
+        List<Effect> effects = wording.run(() -> now.step(inputs, localNow())).stream()
+                .filter(effect -> !(losesReports
+                        && effect instanceof Effect.Send send
+                        && send.message() instanceof Message.Report))
+                .toList();
         noticeCellId(now);
         around.observer.stepped(this, inputs, effects);
         setAlarm(now);

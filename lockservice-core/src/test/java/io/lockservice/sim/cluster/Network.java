@@ -2,7 +2,9 @@ package io.lockservice.sim.cluster;
 
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
+import io.lockservice.wire.Feature;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Loses, delays, repeats and reorders messages between replicas, and cuts links in one or both directions. */
+/** Loses, delays, repeats and reorders messages between replicas, cuts links in one or both directions, and limits their bandwidth. */
 public final class Network {
     /** A replica, the incarnation of its data, its version and the id of its cell at the time of sending. */
     public record Sender(int id, long dataIncarnation, int version, CellId cellId) {}
@@ -26,6 +28,8 @@ public final class Network {
     private final Destination destination;
     private final Set<Long> cut = new HashSet<>();
     private final Map<Integer, List<Runnable>> held = new TreeMap<>();
+    private final Map<Integer, SlowLine.Speed> speeds = new TreeMap<>();
+    private final Map<List<Object>, SlowLine> lines = new HashMap<>();
     private Weather weather;
 
     Network(Scheduler scheduler, SplittableRandom random, Weather weather, Destination destination) {
@@ -42,6 +46,12 @@ public final class Network {
             waiting.add(() -> send(from, to, message));
             return;
         }
+        SlowLine.Speed speed = speeds.getOrDefault(to, speeds.get(from.id()));
+        if (speed != null) {
+            lines.computeIfAbsent(List.of(from, to), first -> line(from, to, speed))
+                    .send(message);
+            return;
+        }
         boolean lost = random.nextDouble() < weather.lossChance();
         boolean repeated = random.nextDouble() < weather.repeatChance();
         if (!lost) {
@@ -50,6 +60,32 @@ public final class Network {
         if (repeated) {
             deliverLater(from, to, message);
         }
+    }
+
+    private SlowLine line(Sender from, int to, SlowLine.Speed speed) {
+        return new SlowLine(
+                scheduler,
+                speed,
+                Feature.PIECES.isKnownTo(from.version()),
+                () -> random.nextDouble() < weather.lossChance(),
+                message -> deliver(from, to, message));
+    }
+
+    /** Gives each link from and to {@code replica} a bandwidth and a fixed delay, until {@link #widen}. */
+    public void narrow(int replica, long bytesPerSecond, long delayNanos, int leastEnvelopeBytes) {
+        speeds.put(replica, new SlowLine.Speed(bytesPerSecond, delayNanos, leastEnvelopeBytes));
+    }
+
+    /** The bytes that the narrow links have carried. */
+    public long carriedBytes() {
+        return lines.values().stream().mapToLong(SlowLine::carriedBytes).sum();
+    }
+
+    /** Ends all limits of bandwidth. What waits on a narrow link is lost. */
+    public void widen() {
+        speeds.clear();
+        lines.values().forEach(SlowLine::close);
+        lines.clear();
     }
 
     /** Holds up what {@code from} sends until {@link #release}, as connections do that have lost a packet. */
@@ -95,11 +131,13 @@ public final class Network {
         if (random.nextDouble() < weather.lateChance()) {
             delay += random.nextLong(weather.lateNanos() + 1);
         }
-        scheduler.after(delay, () -> {
-            if (isOpen(from.id(), to)) {
-                destination.arrived(from, to, message);
-            }
-        });
+        scheduler.after(delay, () -> deliver(from, to, message));
+    }
+
+    private void deliver(Sender from, int to, Message message) {
+        if (isOpen(from.id(), to)) {
+            destination.arrived(from, to, message);
+        }
     }
 
     private static long link(int from, int to) {

@@ -23,6 +23,7 @@ public record Tuning(Settings values, int nodesPerStep) {
                 replica.configuration(),
                 seed,
                 values,
+                0,
                 nodesPerStep,
                 chunkSize,
                 noteEveryMs,

@@ -44,6 +44,7 @@ class MutantsTest {
         List<Long> seeds = new ArrayList<>(seedsBefore);
         LongStream.rangeClosed(1, SEEDS).map(Simulation::seed).forEach(seeds::add);
         LongStream.rangeClosed(1, SEEDS / 8).map(Simulation::skippingSeed).forEach(seeds::add);
+        LongStream.rangeClosed(1, SEEDS / 8).map(Simulation::siteSeed).forEach(seeds::add);
         List<String> unnoticed = mutants.parallelStream()
                 .filter(mutant -> mutant.name().contains(wanted))
                 .filter(mutant -> !isNoticed(mutant, runner, seeds))

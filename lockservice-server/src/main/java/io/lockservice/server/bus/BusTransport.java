@@ -1,5 +1,6 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.logging.ThrottledLog;
 import io.lockservice.server.tls.ReplicaTls;
 import io.netty.bootstrap.Bootstrap;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.DatagramChannel;
@@ -30,6 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class BusTransport implements Transport {
     private static final char SEPARATOR = '@';
+
+    /**
+     * How much may wait in a socket without being under way. Heartbeats cannot overtake that. Only epoll has this option, and it is
+     * named here because its class need not be there.
+     */
+    private static final ChannelOption<Long> UNSENT_LIMIT =
+            ChannelOption.valueOf("io.netty.channel.epoll.EpollChannelOption#TCP_NOTSENT_LOWAT");
 
     private final Connections connections;
 
@@ -160,6 +169,9 @@ final class BusTransport implements Transport {
                 Channel connection = plain.newChannel();
                 @Nullable Integer replica = next.get();
                 next.remove();
+                if (replica != null) {
+                    connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
+                }
                 if (replica != null && tls != null) {
                     connection.pipeline().addLast(tls.connecting(replica), failures);
                 }

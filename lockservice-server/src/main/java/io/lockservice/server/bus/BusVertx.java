@@ -35,9 +35,8 @@ final class BusVertx {
     private static final int READ_IDLE_MS = 4_000;
 
     /**
-     * Urgent messages cannot overtake what the operating system has already accepted, and Linux buffers twice this
-     * size. At 50 Mbit/s and with two peers, that is a sixth of a second of data. With megabytes, heartbeats were so
-     * late that leases expired. With a round-trip time of 50 ms, a connection still reaches 60 Mbit/s.
+     * Urgent messages cannot overtake what the operating system has already accepted, and Linux buffers twice this size. Without
+     * epoll, this is the only limit for that. With a round-trip time of 50 ms, a connection still reaches 60 Mbit/s.
      */
     private static final int SEND_BUFFER_BYTES = 1 << 18;
 

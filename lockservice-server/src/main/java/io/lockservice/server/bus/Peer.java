@@ -1,6 +1,9 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.replica.CellId;
+import io.lockservice.replica.line.Lane;
+import io.lockservice.replica.line.Pieces;
+import io.lockservice.replica.line.SendQueue;
 import io.lockservice.text.SocketFailure;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -19,12 +22,6 @@ import org.jspecify.annotations.Nullable;
  * event loop may use it, except for {@link #status}.
  */
 final class Peer {
-    /**
-     * Approximate maximum size of an envelope. The next one is passed to the bus when less than this is waiting there,
-     * because urgent messages cannot overtake what the bus already has.
-     */
-    static final int ENVELOPE_BYTES = 256 << 10;
-
     /** If a process was silent for this long, a process with other data may replace it. */
     private static final long MADE_WAY_MS = 3_000;
 
@@ -35,6 +32,7 @@ final class Peer {
 
     private final int self;
     private final int replicaId;
+    private final long windowBytes;
     private final PeerGate gate;
     private final LongSupplier clockMs;
     private final Function<byte[], Future<Void>> wire;
@@ -42,7 +40,8 @@ final class Peer {
     private final Reachability reachability = new Reachability();
     private final PeerLog log;
     private final PeerCounters counters = new PeerCounters();
-    private final SendQueue queue = new SendQueue();
+    private final SendQueue queue = new SendQueue(SendQueue.LEAST_ENVELOPE_BYTES);
+    private final Pieces pieces = new Pieces();
     private String cell = "";
     private CellId cellId = CellId.NONE;
     private Incarnation own = new Incarnation(0, 0);
@@ -68,14 +67,15 @@ final class Peer {
     Peer(int self, int replicaId, long windowBytes, LongSupplier clockMs, Function<byte[], Future<Void>> wire) {
         this.self = self;
         this.replicaId = replicaId;
+        this.windowBytes = windowBytes;
         this.gate = new PeerGate(windowBytes, clockMs.getAsLong());
         this.clockMs = clockMs;
         this.wire = wire;
         this.log = new PeerLog(self, replicaId);
     }
 
-    /** Same as {@link #send(byte[], PeerGate.Lane, Object)}, for a message that is never sent again. */
-    void send(byte[] message, PeerGate.Lane lane) {
+    /** Same as {@link #send(byte[], Lane, Object)}, for a message that is never sent again. */
+    void send(byte[] message, Lane lane) {
         send(message, lane, null);
     }
 
@@ -84,10 +84,14 @@ final class Peer {
      *
      * @param subject see {@link SendQueue#add}
      */
-    void send(byte[] message, PeerGate.Lane lane, @Nullable Object subject) {
+    void send(byte[] message, Lane lane, @Nullable Object subject) {
         boolean fits = message.length <= Envelope.MAX_BYTES - Envelope.MAX_OVERHEAD_BYTES;
-        boolean isAdmitted = fits && gate.admits(queue.bytes(), message.length, lane, clockMs.getAsLong());
-        if (!isAdmitted || queue.add(message, lane, subject)) {
+        long nowMs = clockMs.getAsLong();
+        // One entry may be larger than the window, and heartbeats must pass it.
+        long aheadBytes =
+                lane == Lane.URGENT ? Math.min(queue.bytes(), queue.urgentBytes() + windowBytes / 2) : queue.bytes();
+        boolean isAdmitted = fits && gate.admits(aheadBytes, message.length, lane, nowMs);
+        if (!isAdmitted || queue.add(message, lane, subject, nowMs)) {
             counters.droppedMessages.incrementAndGet();
         }
         countPending();
@@ -109,8 +113,9 @@ final class Peer {
     }
 
     private void handNext() {
-        while (queue.bytes() > 0 && gate.pendingBytes() < ENVELOPE_BYTES && !closed) {
-            hand(queue.take(ENVELOPE_BYTES));
+        // The bus gets little at a time, because urgent messages cannot overtake what it has.
+        while (queue.bytes() > 0 && gate.pendingBytes() < queue.envelopeBytes(clockMs.getAsLong()) && !closed) {
+            hand(queue.take(clockMs.getAsLong()));
         }
         countPending();
     }
@@ -146,6 +151,7 @@ final class Peer {
             heardNumber = envelope.number();
         }
         version = envelope.version();
+        queue.peerJoinsPieces(Feature.PIECES.isKnownTo(version));
         heardMs = clockMs.getAsLong();
         gate.heard(heardMs);
         log.reached();
@@ -164,6 +170,11 @@ final class Peer {
     private boolean isOlder(Incarnation sender) {
         return sender.process() < heard.process()
                 && (sender.data() == heard.data() || clockMs.getAsLong() - heardMs < MADE_WAY_MS);
+    }
+
+    /** The pieces that have arrived from the peer. */
+    Pieces pieces() {
+        return pieces;
     }
 
     /** Sets the action to run after a failed write. */

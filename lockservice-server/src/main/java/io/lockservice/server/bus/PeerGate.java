@@ -1,5 +1,7 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.replica.line.Lane;
+
 /**
  * Decides whether a message may be sent to a peer now. Without this, the bus would queue an unlimited amount for a peer
  * that has stopped reading, and open a new connection for each message to a peer that is down. Rejected messages are
@@ -21,19 +23,6 @@ final class PeerGate {
     static final long SILENT_AFTER_MS = 3_000;
     static final long SILENT_INTERVAL_MS = 100;
 
-    /**
-     * Each lane overtakes those before it, and has more space in the window. So no lease and no session expires because other
-     * messages are waiting for the peer, and the log does not wait for the clients that read large files.
-     */
-    enum Lane {
-        /** Calls and answers that are large. */
-        LARGE_CALLS,
-        /** Other messages that may be large, and small calls and answers. */
-        BULK,
-        /** Heartbeats, votes and keep-alives: small, and useless if they are late. */
-        URGENT
-    }
-
     private final long windowBytes;
     private long pendingBytes;
     private long backoffMs;
@@ -53,7 +42,7 @@ final class PeerGate {
      * Whether a message of {@code bytes} may be sent.
      *
      * @param gatheredBytes size of the messages that were admitted before but not yet passed to the bus
-     * @param lane determines how much of the window the message may use
+     * @param lane the more urgent it is, the more of the window the message may use
      */
     boolean admits(long gatheredBytes, long bytes, Lane lane, long nowMs) {
         if (backoffMs > 0 && (nowMs < closedUntilMs || pendingBytes > 0)) {

@@ -10,6 +10,8 @@ import io.lockservice.replica.CellIdentity.Sender;
 import io.lockservice.replica.CellIdentity.Verdict;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.MessageCodec;
+import io.lockservice.replica.line.Lane;
+import io.lockservice.replica.line.Pieces;
 import io.lockservice.server.bus.PeerAddresses.Address;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
@@ -49,8 +51,6 @@ import org.jspecify.annotations.Nullable;
  * #context()}, which also calls the {@link Receiver}. Any thread may call the other methods.
  */
 public final class ReplicaBus implements PeerLink {
-    private static final int SMALL_CALL_BYTES = 4 << 10;
-
     private final String cell;
     private final int replicaId;
     private final Incarnation incarnation;
@@ -179,17 +179,8 @@ public final class ReplicaBus implements PeerLink {
         @Nullable Peer to = peers.get(peer);
         if (to != null && !closed && isUnderstood(to, message)) {
             byte[] bytes = encoded(message, Math.min(to.version(), Version.CURRENT));
-            to.send(bytes, laneOf(message, bytes.length), message.subject());
+            to.send(bytes, Lane.of(message, bytes.length), message.subject());
         }
-    }
-
-    private static PeerGate.Lane laneOf(Message message, int bytes) {
-        if (!message.isBulk()) {
-            return PeerGate.Lane.URGENT;
-        }
-        return message instanceof Message.OfCalls && bytes > SMALL_CALL_BYTES
-                ? PeerGate.Lane.LARGE_CALLS
-                : PeerGate.Lane.BULK;
     }
 
     /** Sends a message that belongs to no step of the replica. Any thread may call this. */
@@ -366,8 +357,25 @@ public final class ReplicaBus implements PeerLink {
                 Address address = new Address(here.host(), here.bus());
                 at(sender.replica(), where -> where.told(address, monotonicMs()));
             }
-            receiver.received(sender.replica(), sender.dataIncarnation(), envelope.version(), messages);
+            receiver.received(
+                    sender.replica(), sender.dataIncarnation(), envelope.version(), joined(messages, peer.pieces()));
         }
+    }
+
+    /** Replaces the pieces by the messages that they complete. */
+    private List<Message> joined(List<Message> messages, Pieces pieces) {
+        List<Message> whole = new ArrayList<>(messages.size());
+        for (Message message : messages) {
+            try {
+                Message joined = pieces.join(message);
+                if (joined != null) {
+                    whole.add(joined);
+                }
+            } catch (WireException unreadable) {
+                damaged.incrementAndGet();
+            }
+        }
+        return whole;
     }
 
     /** The readable messages of an envelope. One that cannot be read, for example from a newer version, does not affect the others. */

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.bus.PeerGate.Lane;
+import io.lockservice.replica.line.Lane;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;

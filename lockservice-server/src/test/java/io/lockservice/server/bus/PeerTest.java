@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.replica.CellId;
+import io.lockservice.replica.line.Lane;
+import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.LogLines;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -22,8 +24,8 @@ class PeerTest {
 
     @Test
     void oneTurnIsOneEnvelope() {
-        peer.send(new byte[] {1}, PeerGate.Lane.BULK);
-        peer.send(new byte[] {2}, PeerGate.Lane.BULK);
+        peer.send(new byte[] {1}, Lane.BULK);
+        peer.send(new byte[] {2}, Lane.BULK);
         assertTrue(wire.isEmpty());
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
@@ -40,7 +42,7 @@ class PeerTest {
         for (int i = 0; i < 10; i++) {
             byte[] message = new byte[100_000];
             message[0] = (byte) i;
-            peer.send(message, PeerGate.Lane.BULK);
+            peer.send(message, Lane.BULK);
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(2, wire.size(), "what the bus has cannot be overtaken");
@@ -62,7 +64,7 @@ class PeerTest {
         List<Long> reports = new ArrayList<>();
         peer.whenUnwritten(() -> reports.add(nowMs));
         for (int i = 0; i < 4; i++) {
-            peer.send(new byte[100_000], PeerGate.Lane.BULK);
+            peer.send(new byte[100_000], Lane.BULK);
             peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         assertTrue(writes.size() > 1);
@@ -72,9 +74,9 @@ class PeerTest {
 
     @Test
     void aMessageLargerThanAnEnvelopeGoesAlone() {
-        peer.send(new byte[1], PeerGate.Lane.BULK);
-        peer.send(new byte[Peer.ENVELOPE_BYTES + 1], PeerGate.Lane.BULK);
-        peer.send(new byte[1], PeerGate.Lane.BULK);
+        peer.send(new byte[1], Lane.BULK);
+        peer.send(new byte[SendQueue.MOST_ENVELOPE_BYTES + 1], Lane.BULK);
+        peer.send(new byte[1], Lane.BULK);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         takeAll();
         assertEquals(
@@ -83,7 +85,7 @@ class PeerTest {
 
     @Test
     void dropsMessagesThatAreTooLargeForAnyPeer() {
-        peer.send(new byte[Envelope.MAX_BYTES], PeerGate.Lane.BULK);
+        peer.send(new byte[Envelope.MAX_BYTES], Lane.BULK);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertTrue(wire.isEmpty());
         assertEquals(1, peer.status().droppedMessages());
@@ -92,7 +94,7 @@ class PeerTest {
     @Test
     void beyondTheWindowMessagesAreDroppedAndCounted() {
         for (int i = 0; i < 100; i++) {
-            peer.send(new byte[100_000], PeerGate.Lane.BULK);
+            peer.send(new byte[100_000], Lane.BULK);
             peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         PeerStatus status = peer.status();
@@ -102,7 +104,7 @@ class PeerTest {
         takeAll();
         assertEquals(10, peer.status().sentMessages());
         assertEquals(0, peer.status().pendingBytes());
-        peer.send(new byte[100_000], PeerGate.Lane.BULK);
+        peer.send(new byte[100_000], Lane.BULK);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(11, peer.status().sentMessages());
     }
@@ -112,12 +114,12 @@ class PeerTest {
     void onASlowNetworkHeartbeatsGoFirstAndRepeatsTakeNoMoreRoom() {
         for (int repeat = 0; repeat < 3; repeat++) {
             for (int slot = 0; slot < 8; slot++) {
-                peer.send(new byte[100_000], PeerGate.Lane.BULK, slot);
+                peer.send(new byte[100_000], Lane.BULK, slot);
             }
             peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         assertTrue(peer.status().pendingBytes() < 1_110_000, () -> "pending: " + peer.status());
-        peer.send(new byte[7], PeerGate.Lane.URGENT);
+        peer.send(new byte[7], Lane.URGENT);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         int before = wire.size();
         takeAll();
@@ -128,10 +130,10 @@ class PeerTest {
     @Test
     void theLogPassesLargeAnswersAndHasRoomBesideThem() {
         for (int answer = 0; answer < 100; answer++) {
-            peer.send(new byte[100_000], PeerGate.Lane.LARGE_CALLS);
+            peer.send(new byte[100_000], Lane.LARGE_CALLS);
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
-        peer.send(new byte[100_001], PeerGate.Lane.BULK);
+        peer.send(new byte[100_001], Lane.BULK);
         int before = wire.size();
         takeAll();
         assertEquals(100_001, wire.get(before).messages().get(0).length);
@@ -140,7 +142,7 @@ class PeerTest {
     @Test
     void dropsMessagesThatWaitForALostPeer() {
         for (int i = 0; i < 8; i++) {
-            peer.send(new byte[100_000], PeerGate.Lane.BULK);
+            peer.send(new byte[100_000], Lane.BULK);
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         List.copyOf(writes).forEach(each -> each.fail("connection reset"));
@@ -157,16 +159,16 @@ class PeerTest {
     @Test
     void noticesThatAPeerWasRestarted() {
         assertTrue(peer.status().reachable());
-        peer.send(new byte[1], PeerGate.Lane.BULK);
+        peer.send(new byte[1], Lane.BULK);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         writes.remove(0).fail("connection refused");
         assertFalse(peer.status().reachable());
         assertEquals(1, peer.status().failedEnvelopes());
-        peer.send(new byte[1], PeerGate.Lane.BULK);
+        peer.send(new byte[1], Lane.BULK);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(1, wire.size());
         nowMs += PeerGate.FIRST_BACKOFF_MS;
-        peer.send(new byte[1], PeerGate.Lane.BULK);
+        peer.send(new byte[1], Lane.BULK);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         writes.remove(0).complete();
         assertFalse(peer.status().reachable());
@@ -228,7 +230,7 @@ class PeerTest {
     }
 
     private static void sendTo(Peer to) {
-        to.send(new byte[1], PeerGate.Lane.BULK);
+        to.send(new byte[1], Lane.BULK);
         to.flush("paris", CellId.NONE, new Incarnation(77, 7));
     }
 

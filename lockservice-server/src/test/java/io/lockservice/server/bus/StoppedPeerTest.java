@@ -12,6 +12,7 @@ import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.Message;
+import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,7 +39,7 @@ class StoppedPeerTest {
     private static final long MOST_HEAP_BYTES = 64L << 20;
 
     /** Up to two envelopes wait for the system, which has as much for itself. */
-    private static final long MOST_HANDED_BYTES = 5L * Peer.ENVELOPE_BYTES;
+    private static final long MOST_HANDED_BYTES = 5L * SendQueue.MOST_ENVELOPE_BYTES;
 
     /** Without the gate, 200 MB would be queued and use three times as much memory. */
     @Test
@@ -78,19 +80,22 @@ class StoppedPeerTest {
             try (TestCell cell = new TestCell(CellConfig.of(TestCell.CELL, List.of(one, two)))) {
                 ReplicaBus bus = cell.open(1, 1);
                 flood(bus, TURNS / 5);
-                long handed = handedWhenFull(bus);
-                assertTrue(handed < MOST_HANDED_BYTES, "handed on: " + handed);
+                try (Socket unread = stopped.accept()) {
+                    long handed = handedWhenFull(bus, unread);
+                    assertTrue(handed < MOST_HANDED_BYTES, "handed on: " + handed);
+                }
             }
         }
     }
 
     /** Two envelopes wait for the connection; once it is there, the system takes what it has room for. */
-    private static long handedWhenFull(ReplicaBus bus) {
+    private static long handedWhenFull(ReplicaBus bus, Socket unread) throws IOException {
+        assertTrue(unread.getInputStream().read() >= 0);
         AtomicLong handed = new AtomicLong();
         AtomicLong turnsUnchanged = new AtomicLong();
         untilOn(bus, waiting -> {}, () -> {
             long now = peer(bus, 2).sentBytes();
-            boolean isUnchanged = now == handed.getAndSet(now) && now > 2L * Peer.ENVELOPE_BYTES;
+            boolean isUnchanged = now == handed.getAndSet(now);
             return turnsUnchanged.updateAndGet(turns -> isUnchanged ? turns + 1 : 0) > STILL_TURNS;
         });
         return handed.get();

@@ -1,0 +1,78 @@
+package io.lockservice.replica;
+
+import io.lockservice.api.Reply;
+import io.lockservice.paxos.Leadership;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Moves the leadership to a replica with a higher priority, once that replica has been fit to lead for a while. Each replica reports
+ * its own priority. So all leaders compare the same numbers, even if the cell files disagree.
+ */
+final class PreferredLeader {
+    /** A replica must have been fit for this many leases. */
+    static final int STEADY_LEASES = 30;
+
+    /** Each recent hand-over doubles that time, because the preferred replica may keep failing. */
+    private static final int MOST_DOUBLINGS = 6;
+
+    /** Hand-overs are forgotten after this many leases without one. That is longer than the longest wait. */
+    private static final int REMEMBERED_LEASES = 3_600;
+
+    private final int priority;
+    private final long leaseNanos;
+    private final Leadership leadership;
+
+    /** Since when each replica with a higher priority has been fit, in the current term. */
+    private final Map<Integer, Long> fitSinceNanos = new TreeMap<>();
+
+    private int handOvers;
+    private long handedNanos;
+
+    PreferredLeader(int priority, long leaseMs, Leadership leadership) {
+        this.priority = priority;
+        this.leaseNanos = leaseMs * 1_000_000;
+        this.leadership = leadership;
+    }
+
+    /** Hands over if that is due. {@code cell} is the view of this replica now. */
+    void tick(Reply.CellState cell, long nowNanos) {
+        List<Integer> fit = fit(cell, priority + 1);
+        fitSinceNanos.keySet().retainAll(fit);
+        if (nowNanos - handedNanos >= REMEMBERED_LEASES * leaseNanos) {
+            handOvers = 0;
+        }
+        long steadyNanos = (STEADY_LEASES * leaseNanos) << Math.min(handOvers, MOST_DOUBLINGS);
+        for (int id : fit) {
+            long sinceNanos = fitSinceNanos.computeIfAbsent(id, first -> nowNanos);
+            if (nowNanos - sinceNanos >= steadyNanos && !leadership.isReconfiguring()) {
+                handOvers++;
+                handedNanos = nowNanos;
+                leadership.resign(id, nowNanos);
+                return;
+            }
+        }
+    }
+
+    /** Who should lead after this replica: the fit one with the highest priority, or else the one with the longest log. */
+    int successor(Reply.CellState cell) {
+        return fit(cell, 1).stream().findFirst().orElse(leadership.successor());
+    }
+
+    /** The followers with at least this priority that could lead, the highest first. Empty if this replica does not lead. */
+    private List<Integer> fit(Reply.CellState cell, int leastPriority) {
+        List<Reply.ReplicaHealth> all = cell.health();
+        if (all == null || !leadership.isLeading()) {
+            return List.of();
+        }
+        return all.stream()
+                .filter(each -> each.priority() >= leastPriority
+                        && leadership.canLead(each.id())
+                        && new Spares(cell).canLead(each.id()))
+                .sorted(Comparator.comparingInt(Reply.ReplicaHealth::priority).reversed())
+                .map(Reply.ReplicaHealth::id)
+                .toList();
+    }
+}

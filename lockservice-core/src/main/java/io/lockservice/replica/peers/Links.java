@@ -1,0 +1,211 @@
+package io.lockservice.replica.peers;
+
+import io.lockservice.api.Reply;
+import io.lockservice.wire.Feature;
+import io.lockservice.wire.Lines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which replica hears which, and how long a round trip takes. Consensus uses only the links of the leader. The others are needed once
+ * the leader is gone, so all replicas exchange a {@link PeerReport}.
+ */
+public final class Links implements Lines {
+    private static final long TELL_EVERY_MS = 1_000;
+
+    /** How long a message shows that its link works. One report may be lost. */
+    private static final long BELIEVED_MS = 3_000;
+
+    /** How long a busy line may be silent, and how much longer a reply may take on it. */
+    private static final long BUSY_MS = 1_000;
+
+    /** A longer round trip has waited for a paused process, and says nothing about the next reply. */
+    private static final long LONGEST_DELAY_MS = 1_000;
+
+    private static final long NEVER_MS = Long.MIN_VALUE / 2;
+
+    private static final class Peer {
+        long heardMs = NEVER_MS;
+        long backlogMs = NEVER_MS;
+        long reportedMs = NEVER_MS;
+
+        /** When this replica sent the last report that the peer has echoed. */
+        long echoedMs = NEVER_MS;
+
+        int roundTripMs;
+
+        @Nullable
+        PeerReport report;
+
+        /** Whether the peer has not got the echo that it needs. */
+        boolean isOwedEcho;
+    }
+
+    private final int self;
+    private final long process;
+    private final int priority;
+    private final Versions versions;
+    private final BiConsumer<Integer, PeerReport> send;
+    private final long startNanos;
+    private final Map<Integer, Peer> peers = new TreeMap<>();
+    private PeerReport.Condition condition = new PeerReport.Condition(true, false, false);
+    private Set<Integer> toldHeard = Set.of();
+    private long toldMs = NEVER_MS;
+    private long nowMs;
+
+    /** {@code process} is the number of this replica's process. {@code send} may lose a report. */
+    public Links(
+            int self,
+            long process,
+            int priority,
+            Versions versions,
+            BiConsumer<Integer, PeerReport> send,
+            long nowNanos) {
+        this.self = self;
+        this.process = process;
+        this.priority = priority;
+        this.versions = versions;
+        this.send = send;
+        this.startNanos = nowNanos;
+    }
+
+    /** Sets the time of the current step. */
+    public void at(long nowNanos) {
+        nowMs = (nowNanos - startNanos) / 1_000_000;
+    }
+
+    private Peer peer(int id) {
+        return peers.computeIfAbsent(id, first -> new Peer());
+    }
+
+    /** Any message has arrived. */
+    public void heard(int from) {
+        peer(from).heardMs = nowMs;
+    }
+
+    /** A peer has said whether more waits for the line. */
+    public void backlog(int from, boolean exists) {
+        peer(from).backlogMs = exists ? nowMs : NEVER_MS;
+    }
+
+    /** A report has arrived. */
+    public void received(int from, PeerReport report) {
+        Peer peer = peer(from);
+        PeerReport before = reportOf(from);
+        boolean isSameProcess = before != null && before.process() == report.process();
+        if (before != null && isSameProcess && report.sentMs() < before.sentMs()) {
+            return;
+        }
+        peer.isOwedEcho |= !isSameProcess;
+        peer.report = report;
+        peer.reportedMs = nowMs;
+        if (report.echoedProcess() == process && report.echoMs() >= 0 && report.echoMs() <= nowMs) {
+            peer.echoedMs = report.echoMs();
+            peer.roundTripMs = (int) Math.max(0, Math.min(nowMs - report.echoMs() - report.heldMs(), BELIEVED_MS));
+        }
+    }
+
+    /** Sends the reports that are due to the {@code members}. */
+    public void tick(List<Integer> members, PeerReport.Condition now) {
+        Map<Integer, Integer> heard = roundTripsMs();
+        boolean isDue = nowMs - toldMs >= TELL_EVERY_MS
+                || !now.equals(condition)
+                || !heard.keySet().equals(toldHeard);
+        condition = now;
+        toldHeard = heard.keySet();
+        toldMs = isDue ? nowMs : toldMs;
+        for (int id : members) {
+            if (id != self && (isDue || peer(id).isOwedEcho) && reports(id)) {
+                tell(id, heard);
+            }
+        }
+    }
+
+    private void tell(int id, Map<Integer, Integer> heard) {
+        Peer peer = peer(id);
+        PeerReport last = peer.report;
+        peer.isOwedEcho = false;
+        long echoMs = last == null ? -1 : last.sentMs();
+        long heldMs = last == null ? 0 : nowMs - peer.reportedMs;
+        long echoed = last == null ? 0 : last.process();
+        send.accept(id, new PeerReport(nowMs, echoMs, heldMs, process, echoed, condition, priority, heard));
+    }
+
+    private Map<Integer, Integer> roundTripsMs() {
+        Map<Integer, Integer> heard = new TreeMap<>();
+        peers.forEach((id, peer) -> {
+            if (nowMs - peer.heardMs < BELIEVED_MS && reports(id)) {
+                heard.put(id, answers(peer) ? peer.roundTripMs : -1);
+            }
+        });
+        return heard;
+    }
+
+    /** The echo of a report may wait for the peer's next one. */
+    private boolean answers(Peer peer) {
+        return nowMs - peer.echoedMs < BELIEVED_MS + TELL_EVERY_MS;
+    }
+
+    private @Nullable PeerReport reportOf(int id) {
+        Peer peer = peers.get(id);
+        return peer == null || nowMs - peer.reportedMs >= BELIEVED_MS ? null : peer.report;
+    }
+
+    /** Whether this replica and {@code id} exchange reports, if the link works. */
+    private boolean reports(int id) {
+        return versions.knows(self, Feature.PEER_REPORTS) && versions.knows(id, Feature.PEER_REPORTS);
+    }
+
+    /** Why a call that this replica passes to {@code leader} would fail. Empty if it would not, or if the leader is too old to tell. */
+    public String obstacleAt(int leader) {
+        PeerReport report = reportOf(leader);
+        if (!reports(leader)) {
+            return "";
+        } else if (report == null || !answers(peer(leader))) {
+            return "replica " + leader
+                    + " leads, but does not hear this replica; check that this one can connect to its bus port";
+        }
+        return report.condition().isServing() ? "" : "replica " + leader + " was elected, but does not serve yet";
+    }
+
+    /** What {@code id} says of itself and of its links to the {@code members}. */
+    public Reply.ReplicaHealth healthOf(int id, List<Integer> members) {
+        if (id == self) {
+            return health(id, condition, priority, roundTripsMs(), members);
+        }
+        PeerReport report = reportOf(id);
+        return report == null
+                ? new Reply.ReplicaHealth(id, reports(id) ? "has not reported its health" : "", 0, List.of())
+                : health(id, report.condition(), report.priority(), report.roundTripsMs(), members);
+    }
+
+    private Reply.ReplicaHealth health(
+            int id, PeerReport.Condition said, int saidPriority, Map<Integer, Integer> heard, List<Integer> members) {
+        List<Reply.Link> links = new ArrayList<>();
+        for (int other : members) {
+            if (other != id && (reports(other) || heard.containsKey(other))) {
+                links.add(new Reply.Link(other, heard.containsKey(other), heard.getOrDefault(other, -1)));
+            }
+        }
+        String problem = said.isStopping() ? "is stopping" : said.canWrite() ? "" : "cannot write to its disk";
+        return new Reply.ReplicaHealth(id, problem, saidPriority, links);
+    }
+
+    @Override
+    public boolean isBusy(int id) {
+        Peer peer = peers.get(id);
+        return peer != null && nowMs - peer.backlogMs < BUSY_MS;
+    }
+
+    @Override
+    public long delayNanos(int id) {
+        Peer peer = peers.get(id);
+        long roundTripMs = peer != null && answers(peer) ? Math.min(peer.roundTripMs, LONGEST_DELAY_MS) : 0;
+        return (roundTripMs + (isBusy(id) ? BUSY_MS : 0)) * 1_000_000;
+    }
+}

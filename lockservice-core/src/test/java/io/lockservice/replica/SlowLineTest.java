@@ -1,0 +1,183 @@
+package io.lockservice.replica;
+
+import static io.lockservice.sim.cluster.Scheduler.MS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.Answer;
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.replica.line.SendQueue;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
+import io.lockservice.sim.cluster.Cluster;
+import io.lockservice.sim.cluster.Conditions;
+import io.lockservice.sim.cluster.Host;
+import io.lockservice.sim.cluster.Observer;
+import io.lockservice.sim.cluster.ProductionReplica;
+import io.lockservice.sim.cluster.Trace;
+import io.lockservice.sim.cluster.Tuning;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** With default settings, each byte crosses a slow line about once, and the replica behind it keeps its leader. */
+final class SlowLineTest {
+    private static final int FAR = 3;
+    private static final int TOTAL_BYTES = 3_000_000;
+
+    /** Mbit/s, the round trip in milliseconds, and the size of a file. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @ParameterizedTest(name = "{0} Mbit/s, {1} ms, files of {2} bytes")
+    @CsvSource({"1, 2, 30000", "1, 150, 250000", "4, 2, 125000", "4, 150, 1500000", "10, 40, 250000", "20, 150, 30000"})
+    private @interface OnEachLine {}
+
+    private final Cluster cluster = new Cluster(
+            Conditions.calm(3).with(Settings.DEFAULT), 1, ProductionReplica::new, new Observer() {}, Trace.OFF);
+
+    @BeforeEach
+    void start() {
+        for (Host host : cluster.hosts()) {
+            host.tune(new Tuning(Settings.DEFAULT.with(Setting.FILES_MAX_CONTENT_BYTES, 2 << 20), 1_000));
+            host.start();
+        }
+        leadWithFirst();
+    }
+
+    private void leadWithFirst() {
+        cluster.awaitLeader();
+        cluster.run(2_000);
+        cluster.ask(1, ClientCall.of(new Request.MoveLeader(1)));
+        cluster.run(2_000);
+        assertEquals(1, cluster.leader());
+    }
+
+    @OnEachLine
+    void theLog(int mbit, int roundTripMs, int fileBytes) {
+        cluster.crash(FAR);
+        cluster.run(1_000);
+        fill(fileBytes);
+        narrow(mbit, roundTripMs);
+        cluster.restart(FAR);
+        travelsOnce(mbit, this::isUpToDate);
+    }
+
+    @OnEachLine
+    void aCheckpoint(int mbit, int roundTripMs, int fileBytes) {
+        fill(fileBytes);
+        for (Host host : cluster.hosts()) {
+            host.offer(new Input.CheckpointWanted());
+            cluster.run(2_000);
+            host.crash();
+            host.start();
+        }
+        leadWithFirst();
+        cluster.host(FAR).wipe();
+        narrow(mbit, roundTripMs);
+        cluster.restart(FAR);
+        travelsOnce(mbit, this::isUpToDate);
+        assertTrue(cluster.host(FAR).disk().checkpoints().newestSlot() > 0);
+    }
+
+    @OnEachLine
+    void writesThatTheOthersDecide(int mbit, int roundTripMs, int fileBytes) {
+        narrow(mbit, roundTripMs);
+        fill(fileBytes);
+        travelsOnce(mbit, this::isUpToDate);
+    }
+
+    @OnEachLine
+    void writesThatNeedItsVote(int mbit, int roundTripMs, int fileBytes) {
+        cluster.crash(2);
+        narrow(mbit, roundTripMs);
+        callForEachFile(mbit, fileBytes, 1, file -> write(file, fileBytes));
+        assertOnce(TOTAL_BYTES);
+    }
+
+    @OnEachLine
+    void readsOfItsClients(int mbit, int roundTripMs, int fileBytes) {
+        fill(fileBytes);
+        cluster.run(1_000);
+        narrow(mbit, roundTripMs);
+        callForEachFile(mbit, fileBytes, FAR, file -> ClientCall.of(new Request.ReadFile(name(file))));
+        assertOnce(TOTAL_BYTES);
+    }
+
+    /** Each travels to the leader as a call, and back as a proposal. */
+    @OnEachLine
+    void writesOfItsClients(int mbit, int roundTripMs, int fileBytes) {
+        narrow(mbit, roundTripMs);
+        callForEachFile(mbit, fileBytes, FAR, file -> write(file, fileBytes));
+        follow(mbit, this::isUpToDate);
+        assertOnce(2 * TOTAL_BYTES);
+    }
+
+    private void callForEachFile(int mbit, int fileBytes, int through, IntFunction<ClientCall> call) {
+        for (int file = 0; file < TOTAL_BYTES / fileBytes; file++) {
+            AtomicReference<@Nullable Answer> answer = cluster.call(through, call.apply(file), 60_000);
+            follow(mbit, () -> answer.get() != null);
+            assertFalse(Objects.requireNonNull(answer.get()).reply() instanceof Reply.Failed, answer::toString);
+        }
+    }
+
+    private void narrow(int mbit, int roundTripMs) {
+        cluster.network().narrow(FAR, mbit * 125_000L, roundTripMs * MS / 2, SendQueue.LEAST_ENVELOPE_BYTES);
+    }
+
+    private void fill(int fileBytes) {
+        for (int file = 0; file < TOTAL_BYTES / fileBytes; file++) {
+            assertInstanceOf(
+                    Reply.Written.class, cluster.ask(1, write(file, fileBytes)).reply());
+        }
+    }
+
+    private static ClientCall write(int file, int bytes) {
+        return ClientCall.of(
+                new Request.WriteFile(name(file), new Content(new byte[bytes]), Condition.NONE, false, false));
+    }
+
+    private static Name name(int file) {
+        return Name.root(Conditions.CELL).child("file" + file);
+    }
+
+    private boolean isUpToDate() {
+        return cluster.status(FAR).appliedSlot() == cluster.status(1).appliedSlot();
+    }
+
+    private void travelsOnce(int mbit, BooleanSupplier isDone) {
+        follow(mbit, isDone);
+        assertOnce(TOTAL_BYTES);
+    }
+
+    /** Runs for at most twice the time that the line needs, and some seconds for round trips. */
+    private void follow(int mbit, BooleanSupplier isDone) {
+        boolean hadLeader = false;
+        for (long leftMs = 5_000 + 2L * TOTAL_BYTES / (mbit * 125); !isDone.getAsBoolean(); leftMs -= 10) {
+            assertTrue(leftMs > 0, "the line is not used well");
+            cluster.run(10);
+            int leader = cluster.status(FAR).leader();
+            assertTrue(leader == 1 || (leader == 0 && !hadLeader), "the replica has lost its leader");
+            hadLeader = leader == 1;
+        }
+    }
+
+    private void assertOnce(int bytes) {
+        // Copies may still be waiting.
+        cluster.run(10_000);
+        long carried = cluster.network().carriedBytes();
+        assertTrue(carried >= bytes && carried <= bytes * 1.2, carried + " bytes on the line");
+    }
+}
