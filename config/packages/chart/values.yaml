@@ -1,7 +1,14 @@
 # The values of the chart. docs/running/kubernetes.md shows how to install, update and restore a cell.
 
 # The name of the StatefulSet and of the clients' Service, written NAME below. Default: the name of the release.
+# In a subchart that is the parent's release, so set it before the first installation. Another name is another cell, with empty volumes.
 name: ""
+
+# For the `condition` of a parent chart. It has no default, because that would override the parent's `tags`.
+# enabled: true
+
+# The cluster's DNS domain, without a dot at its end. cert-manager's certificates have the full names of the Services and pods in it.
+clusterDomain: cluster.local
 
 image:
   repository: lockservice

@@ -1,5 +1,8 @@
 {{- $name := include "lockservice.name" . }}
 {{- $values := .Values.tls.certManager }}
+{{- $namespace := .Release.Namespace }}
+{{- /* `helm upgrade --reuse-values` leaves out the default of a value that the installed chart lacks. */}}
+{{- $domain := .Values.clusterDomain | default "cluster.local" }}
 {{- if $values.issuer }}
 {{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
 ---
@@ -14,9 +17,13 @@ spec:
   issuerRef: {{ toJson $values.issuer }}
   commonName: replica-{{ $id }}
   dnsNames:
-    - {{ $name }}-{{ $id }}.{{ $name }}-replicas
-    - {{ $name }}
-    - {{ $name }}.{{ $.Release.Namespace }}.svc
+    {{- /* A client checks the name as it was given, and a pod's search path finds a host by each of these. */}}
+    {{- range $host := list (printf "%s-%d.%s-replicas" $name $id $name) $name (printf "%s-replicas" $name) }}
+    - {{ $host }}
+    - {{ $host }}.{{ $namespace }}
+    - {{ $host }}.{{ $namespace }}.svc
+    - {{ $host }}.{{ $namespace }}.svc.{{ $domain }}
+    {{- end }}
     - localhost
     {{- range $values.dnsNames }}
     - {{ quote . }}

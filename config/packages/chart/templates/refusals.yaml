@@ -3,6 +3,15 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$" $name) }}
   {{- fail (printf "%s cannot name the pods: set `name` to at most 52 small letters, digits and hyphens, with a letter first" $name) }}
 {{- end }}
+{{- /* Two cells of one name would overwrite each other's objects. Only .Release is shared by all subcharts, so it keeps the names. */}}
+{{- $key := printf "lockservice/%s" $name }}
+{{- if hasKey .Release $key }}
+  {{- fail (printf "two cells have the name %s: give the new one another `name`" $name) }}
+{{- end }}
+{{- $_ := set .Release $key true }}
+{{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
+  {{- fail (printf "`enabled: false` has no effect here: give the parent chart's dependency `condition: %s.enabled`" .Chart.Name) }}
+{{- end }}
 {{- range $key, $_ := pick (.Values.config | default dict) "cell" "replicas" "tls" }}
   {{- fail (printf "the chart sets config.%s itself: use the value `%s`" $key $key) }}
 {{- end }}
@@ -19,7 +28,7 @@
   {{- fail "Prometheus needs a token to read the metrics: set prometheus.tokenSecret and tokens.secret" }}
 {{- end }}
 
-{{- /* The rest asks the cluster, so `helm template` and `helm rollback` skip it. */}}
+{{- /* The rest asks the cluster, so `helm template`, `helm rollback` and Argo CD skip it. */}}
 {{- if and .Values.backup.claim (gt (int .Values.replicas) 1) }}
   {{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace .Values.backup.claim }}
     {{- if not (has "ReadWriteMany" .spec.accessModes) }}

@@ -114,9 +114,12 @@ spec:
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
         {{- end }}
-  # Kubernetes refuses any change here, so this has no labels.
+  # Kubernetes refuses any change here, so this has no labels. It adds apiVersion and kind itself, but without them Argo CD's
+  # server-side apply reports a difference for ever.
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]

@@ -42,6 +42,10 @@ metadata:
     # An installation can adopt running pods too.
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    # Argo CD runs the job with the other objects. It would begin Helm's hook, or a later wave, only once all pods are ready, and
+    # only this job replaces a broken pod.
+    argocd.argoproj.io/hook: Sync
+    argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded
 spec:
   # A second attempt would replace all pods that are not ready by then.
   backoffLimit: 0
