@@ -28,6 +28,9 @@ cell: local
 #   zookeeper  The port for programs written for ZooKeeper. It has TLS if `tls.http` is true. Default: none, and the replica has no such port.
 #   zookeeperPlain  A port without TLS beside a port `zookeeper` with TLS, so that programs can change one by one. It needs
 #           `zookeeper.plainPrincipal`. Default: none.
+#   priority  [0 to 100] The replica with the highest priority takes over as the leader once it has been fit to lead for 30 times
+#           `paxos.leaseMs`. That also undoes a `lockctl transfer` to a lower priority. Each replica reads only its own priority. A
+#           release before version 9 refuses this key. Default: 0.
 replicas:
   - {id: 1, host: 127.0.0.1, bus: 7401, http: 7301, dns: 7351}
   - {id: 2, host: 127.0.0.1, bus: 7402, http: 7302, dns: 7352}

@@ -90,9 +90,24 @@ public record CellConfig(
      * @param dns the port of the DNS server, 0 for none
      * @param zookeeper the port for ZooKeeper clients, 0 for none
      * @param zookeeperPlain a further port for them, without TLS; 0 for none
+     * @param priority 0 to 100. The replica with the highest one is the preferred leader
      */
     public record Member(
-            int id, String host, String listen, int bus, int http, int dns, int zookeeper, int zookeeperPlain) {
+            int id,
+            String host,
+            String listen,
+            int bus,
+            int http,
+            int dns,
+            int zookeeper,
+            int zookeeperPlain,
+            int priority) {
+        /** A replica with the lowest priority. */
+        public Member(
+                int id, String host, String listen, int bus, int http, int dns, int zookeeper, int zookeeperPlain) {
+            this(id, host, listen, bus, http, dns, zookeeper, zookeeperPlain, 0);
+        }
+
         /** A replica with at most one port for ZooKeeper clients. */
         public Member(int id, String host, String listen, int bus, int http, int dns, int zookeeper) {
             this(id, host, listen, bus, http, dns, zookeeper, 0);
@@ -237,7 +252,15 @@ public record CellConfig(
         for (int i = 0; i < replicas.size(); i++) {
             Member each = replicas.get(i);
             changed = changed.with(new Member(
-                    each.id(), each.host(), each.listen(), each.bus(), each.http(), each.dns(), firstPort + i));
+                    each.id(),
+                    each.host(),
+                    each.listen(),
+                    each.bus(),
+                    each.http(),
+                    each.dns(),
+                    firstPort + i,
+                    0,
+                    each.priority()));
         }
         return changed;
     }
@@ -342,6 +365,13 @@ public record CellConfig(
     public ReplicaSettings replicaSettings(
             int replicaId, boolean joins, long incarnation, long dataIncarnation, long seed) {
         return new ReplicaSettings(
-                cell, replicaId, incarnation, dataIncarnation, configuration(joins ? replicaId : 0), seed, settings);
+                        cell,
+                        replicaId,
+                        incarnation,
+                        dataIncarnation,
+                        configuration(joins ? replicaId : 0),
+                        seed,
+                        settings)
+                .withPriority(member(replicaId).map(Member::priority).orElse(0));
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberList {
     private static final int MAX_ID = 255;
     private static final int MAX_PORT = 65_535;
+    private static final int MAX_PRIORITY = 100;
     private static final String HOST = "give a host name or an IP address, without a port";
 
     /**
@@ -63,8 +64,9 @@ final class MemberList {
         if (plain != 0) {
             own(section, place, "zookeeperPlain", host, plain);
         }
+        int priority = section.smallNumber("priority", 0, MAX_PRIORITY, 0);
         section.end();
-        members.add(new Member(id, host, listen, bus, http, dns, zookeeper, plain));
+        members.add(new Member(id, host, listen, bus, http, dns, zookeeper, plain, priority));
     }
 
     private static int port(Section section, String key) {

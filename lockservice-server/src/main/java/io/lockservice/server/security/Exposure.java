@@ -92,7 +92,8 @@ public final class Exposure {
                 replica.http(),
                 replica.dns(),
                 replica.zookeeper(),
-                replica.zookeeperPlain());
+                replica.zookeeperPlain(),
+                replica.priority());
     }
 
     /** Tokens do not protect the port of the bus. */

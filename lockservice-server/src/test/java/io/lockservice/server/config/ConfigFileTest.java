@@ -223,6 +223,20 @@ class ConfigFileTest {
     }
 
     @Test
+    void eachReplicaGetsItsOwnPriority() throws IOException {
+        String file = """
+                cell: a
+                replicas: [{id: 1, host: a, bus: 1, http: 2, priority: %d}, {id: 2, host: b, bus: 1, http: 2}]
+                """;
+        CellConfig config = read(file.formatted(100));
+        assertEquals(100, config.replicaSettings(1, false, 1, 1, 1).priority());
+        assertEquals(0, config.replicaSettings(2, false, 1, 1, 1).priority());
+        String refusal = assertThrows(ConfigException.class, () -> read(file.formatted(101)))
+                .getMessage();
+        assertTrue(refusal.contains("replicas[0].priority") && refusal.contains("from 0 to 100"), refusal);
+    }
+
+    @Test
     void aSectionWhoseKeysAreAllCommentedOutHasDefaults() {
         assertEquals(
                 Settings.DEFAULT, read(MINIMAL + "paxos:\n  # leaseMs: 500\n").settings());
