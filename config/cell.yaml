@@ -112,8 +112,12 @@ dns:
   ttlMs: 5000
   # [512 to 65000] Largest reply by UDP, if the query offers that much. Give 1232 if your network drops fragmented datagrams.
   maxUdpBytes: 8192
-  # [1000 to 86400000] If the replica's view of the services may be older than this, it refuses to answer.
+  # [1000 to 86400000] If the replica's view of the services may be older than this, it refuses to answer, but see staleTtlMs.
   maxStaleMs: 30000
+  # [0 to 30000] Above 0, a replica goes on answering after maxStaleMs, also after a restart, and resolvers may cache those answers
+  # for this long. Rounded up to whole seconds. The replica then refuses names that it does not know. 0: it refuses all names.
+  # See "An isolated site" in docs/using/dns.md.
+  staleTtlMs: 0
 
 # The ports for programs written for ZooKeeper. docs/using/zookeeper-security.md shows how to secure them.
 #   plainPrincipal  The principal of everybody who connects without TLS. It cannot be an operator. Default: none, and such clients are

@@ -13,6 +13,7 @@ public enum Setting {
     DNS_TTL_MS("dns.ttlMs", 5_000, 0, 86_400_000),
     DNS_MAX_UDP_BYTES("dns.maxUdpBytes", 8_192, 512, 65_000),
     DNS_MAX_STALE_MS("dns.maxStaleMs", 30_000, 1_000, 86_400_000),
+    DNS_STALE_TTL_MS("dns.staleTtlMs", 0, 0, 30_000),
 
     ZOOKEEPER_MIN_SESSION_TIMEOUT_MS("zookeeper.minSessionTimeoutMs", 1_000, 1_000, 72_000_000),
     ZOOKEEPER_MAX_SESSION_TIMEOUT_MS("zookeeper.maxSessionTimeoutMs", 600_000, 1_000, 72_000_000),

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param random chooses and orders the instances in a reply
  * @param serial the serial number of the zone, which grows with each change
  * @param ttlSeconds how long resolvers may cache an answer, including a negative one
+ * @param staleTtlSeconds the same for an answer from {@linkplain Age#STALE stale} services
  */
-record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlSeconds) {
+record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlSeconds, long staleTtlSeconds) {
     /** Maximum number of instances in a reply, whatever its size limit is. This limits the cost of a query. */
     static final int MAX_INSTANCES = 256;
 
@@ -62,20 +63,26 @@ record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlS
     }
 
     /**
-     * The answer to {@code question}.
+     * The answer to {@code question} from services of this {@code age}.
      *
-     * @param fresh whether the data of this replica is recent enough for an answer
+     * <p>Stale services never deny a name, because it may have been registered since. They do say that a known name lacks a type:
+     * programs ask for A and AAAA together, and musl fails the whole lookup if one of them is refused.
      */
-    Answer to(DnsQuestion question, QuerySource source, boolean fresh) {
+    Answer to(DnsQuestion question, QuerySource source, Age age) {
         Zone.@Nullable Place place = zone.at(question.name());
         if (place == null || question.dnsClass() != DnsRecord.CLASS_IN || isWish(question.type())) {
             return Answer.refused(DnsResponseCode.REFUSED);
         }
-        if (!fresh) {
+        if (age == Age.UNUSABLE || (age == Age.STALE && place instanceof Zone.Place.Nothing)) {
             // After REFUSED, resolvers ask another replica.
             // Some treat SERVFAIL as the final answer: dnsmasq keeps forwarding it.
             return Answer.refused(DnsResponseCode.REFUSED);
         }
+        Answers timed = age == Age.STALE ? new Answers(zone, random, serial, staleTtlSeconds, staleTtlSeconds) : this;
+        return timed.at(place, question, source);
+    }
+
+    private Answer at(Zone.Place place, DnsQuestion question, QuerySource source) {
         if (place instanceof Zone.Place.Nothing) {
             return negative(DnsResponseCode.NXDOMAIN);
         }

@@ -31,6 +31,9 @@ public interface DnsMetrics {
      */
     void replied(Transport transport, int code, boolean truncated);
 
+    /** The last reply was an answer from services older than {@code dns.maxStaleMs}. */
+    void repliedStale();
+
     /** No reply was sent. */
     void dropped(Dropped reason);
 

@@ -2,6 +2,7 @@ package io.lockservice.server.dns;
 
 import static io.lockservice.settings.Setting.DNS_MAX_STALE_MS;
 import static io.lockservice.settings.Setting.DNS_MAX_UDP_BYTES;
+import static io.lockservice.settings.Setting.DNS_STALE_TTL_MS;
 import static io.lockservice.settings.Setting.DNS_TTL_MS;
 
 import io.lockservice.server.driver.ReplicaCalls;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The DNS server of one replica, for UDP and TCP on the same port. It answers with the services that this replica
- * knows, and with REFUSED if its data is too old.
+ * knows, and with REFUSED if its data is {@linkplain Age too old}.
  *
  * <p>Threading: any thread may call {@link #start} and {@link #close}. Everything else runs on the event loop that
  * {@link #start} was called on, which must be that of the services and of the replica's callbacks.
@@ -48,6 +49,7 @@ public final class DnsServer {
                                 replica,
                                 services::whenSeen,
                                 settings.values().get(DNS_MAX_STALE_MS),
+                                () -> allowsStale(settings, services),
                                 System::nanoTime,
                                 System::currentTimeMillis),
                         metrics));
@@ -67,7 +69,14 @@ public final class DnsServer {
                 new Zone(settings.cell(), services::labelled),
                 new SplittableRandom(new SecureRandom().nextLong()),
                 services::revision,
-                settings.values().get(DNS_TTL_MS) / MS_PER_SECOND);
+                settings.values().get(DNS_TTL_MS) / MS_PER_SECOND,
+                // Rounded up, because RFC 8767 wants a TTL above 0 for stale records.
+                (settings.values().get(DNS_STALE_TTL_MS) + MS_PER_SECOND - 1) / MS_PER_SECOND);
+    }
+
+    /** A new or wiped replica has revision 0. It knows nothing, so it does not even answer for the zone itself. */
+    private static boolean allowsStale(DnsSettings settings, ServiceView services) {
+        return settings.values().get(DNS_STALE_TTL_MS) > 0 && services.includes(1);
     }
 
     /** Starts to listen. Fails if the port is not available for both UDP and TCP. */

@@ -7,7 +7,10 @@ import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.vertx.core.Vertx;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +21,14 @@ import org.jspecify.annotations.Nullable;
  * messages that are a minute old. Nor would a recent local state, because the list of services may not contain its
  * changes yet.
  *
+ * <p>Older services may still be {@linkplain Age#STALE used}, if the operator wants that. After a start, the cell must first have failed
+ * to answer. Otherwise each restart would publish the addresses on the disk, which may be weeks old, while the replica catches up.
+ *
  * <p>Threading: the event loop of the replica.
  */
 final class Freshness {
+    private static final Logger LOG = System.getLogger(DnsServer.class.getName());
+
     /** Check again when the last check is this old, or a quarter of the maximum age if that is less. */
     private static final long LOOK_MS = 5_000;
 
@@ -29,16 +37,29 @@ final class Freshness {
     private static final long LONG_TICK_MS = 1_500;
     private static final long TIMEOUT_MS = 1_000;
 
+    /** A check that fails sooner after the start proves nothing, because the replica is still connecting to the others. */
+    private static final long CONNECTING_NANOS = 3_000_000_000L;
+
     /** A read of a node could wait for a large change, and DNS would refuse the queries for all services meanwhile. */
     private static final ClientCall LOOK = ClientCall.of(new Request.GetCell());
 
     private final ReplicaCalls replica;
     private final Seen seen;
     private final long maxStaleMs;
+    private final BooleanSupplier allowsStale;
     private final LongSupplier nanoClock;
     private final LongSupplier wallClockMs;
+    private final long createdNanos;
     private @Nullable Moment known;
     private boolean looking;
+
+    /** Whether the cell has answered, and the services are not yet known up to that answer. */
+    private boolean catchingUp;
+
+    /** Whether the cell has failed to answer while stale answers were allowed. */
+    private boolean wasCutOff;
+
+    private boolean toldStale;
     private Runnable stopLooking = () -> {};
 
     /** Reports up to which revision the services are known. */
@@ -56,15 +77,24 @@ final class Freshness {
     /**
      * Creates a check that has not begun.
      *
+     * @param allowsStale whether older services may be used: the operator wants that, and the replica has a state
      * @param nanoClock monotonic, in nanoseconds
      * @param wallClockMs the time of day, in milliseconds
      */
-    Freshness(ReplicaCalls replica, Seen seen, long maxStaleMs, LongSupplier nanoClock, LongSupplier wallClockMs) {
+    Freshness(
+            ReplicaCalls replica,
+            Seen seen,
+            long maxStaleMs,
+            BooleanSupplier allowsStale,
+            LongSupplier nanoClock,
+            LongSupplier wallClockMs) {
         this.replica = replica;
         this.seen = seen;
         this.maxStaleMs = maxStaleMs;
+        this.allowsStale = allowsStale;
         this.nanoClock = nanoClock;
         this.wallClockMs = wallClockMs;
+        this.createdNanos = nanoClock.getAsLong();
     }
 
     /** Starts the regular checks. */
@@ -87,9 +117,16 @@ final class Freshness {
         stopLooking.run();
     }
 
-    /** Whether the services are recent enough to be used in answers. */
-    boolean isFresh() {
-        return isWithin(maxStaleMs);
+    /** What the services are good for now. */
+    Age age() {
+        if (isWithin(maxStaleMs)) {
+            return Age.FRESH;
+        }
+        return allowsStale.getAsBoolean() && !isStarting() ? Age.STALE : Age.UNUSABLE;
+    }
+
+    private boolean isStarting() {
+        return known == null && !wasCutOff;
     }
 
     private boolean isWithin(long ms) {
@@ -101,7 +138,10 @@ final class Freshness {
 
     /** Starts a check if it is time for one and none is running. */
     void tick() {
-        if (looking || isWithin(lookMs())) {
+        logChange();
+        // A replica may be cut off while it first catches up. Only further checks can show that.
+        boolean mustKeepAsking = isStarting() && allowsStale.getAsBoolean();
+        if (looking || (catchingUp && !mustKeepAsking) || isWithin(lookMs())) {
             return;
         }
         looking = true;
@@ -110,13 +150,28 @@ final class Freshness {
     }
 
     private void answered(Answer answer, Moment asked) {
+        looking = false;
         if (answer.reply() instanceof Reply.Failed) {
-            looking = false;
-            return;
+            wasCutOff |= nanoClock.getAsLong() - createdNanos >= CONNECTING_NANOS && allowsStale.getAsBoolean();
+        } else if (!catchingUp) {
+            catchingUp = true;
+            seen.whenSeen(answer.revision(), () -> {
+                catchingUp = false;
+                known = asked;
+            });
         }
-        seen.whenSeen(answer.revision(), () -> {
-            looking = false;
-            known = asked;
-        });
+    }
+
+    private void logChange() {
+        boolean isStale = age() == Age.STALE;
+        if (isStale && !toldStale) {
+            LOG.log(
+                    Level.WARNING,
+                    "DNS gives stale answers, because this replica is cut off from a majority or far behind;"
+                            + " check the network and the other replicas");
+        } else if (toldStale && !isStale) {
+            LOG.log(Level.INFO, "DNS gives current answers again");
+        }
+        toldStale = isStale;
     }
 }

@@ -42,9 +42,9 @@ final class QueryHandler {
     @Nullable
     Buffer datagram(DnsQuery query, String address, Codec codec) {
         return taken(query, Transport.UDP, replies.maxUdpBytes(), asked -> {
-            boolean fresh = freshness.isFresh();
-            Replies.Reply reply = replies.to(asked, address, Transport.UDP, fresh);
-            return new Written(reply, fresh, codec.datagram(reply.message()));
+            Age age = freshness.age();
+            Replies.Reply reply = replies.to(asked, address, Transport.UDP, age);
+            return new Written(reply, age, codec.datagram(reply.message()));
         });
     }
 
@@ -53,7 +53,7 @@ final class QueryHandler {
     Buffer cutShort(DnsQuery query, Codec codec) {
         return taken(query, Transport.UDP, Edns.PLAIN_PAYLOAD_BYTES, asked -> {
             Replies.Reply reply = replies.cutShort(asked);
-            return new Written(reply, true, codec.datagram(reply.message()));
+            return new Written(reply, Age.FRESH, codec.datagram(reply.message()));
         });
     }
 
@@ -61,19 +61,19 @@ final class QueryHandler {
     @Nullable
     Buffer stream(DnsQuery query, String address, Codec codec) {
         return taken(query, Transport.TCP, Integer.MAX_VALUE, asked -> {
-            boolean fresh = freshness.isFresh();
-            Replies.Reply reply = replies.to(asked, address, Transport.TCP, fresh);
-            return new Written(reply, fresh, codec.stream(reply.message()));
+            Age age = freshness.age();
+            Replies.Reply reply = replies.to(asked, address, Transport.TCP, age);
+            return new Written(reply, age, codec.stream(reply.message()));
         });
     }
 
-    private record Written(Replies.Reply reply, boolean fresh, Buffer bytes) {
+    private record Written(Replies.Reply reply, Age age, Buffer bytes) {
         /**
          * The code for the metrics. A replica with old data replies REFUSED, which counts as SERVFAIL, so that
          * operators can distinguish it from other refusals.
          */
         int counted() {
-            boolean tooOld = !fresh && reply.code() == DnsResponseCode.REFUSED.intValue();
+            boolean tooOld = age != Age.FRESH && reply.code() == DnsResponseCode.REFUSED.intValue();
             return tooOld ? DnsResponseCode.SERVFAIL.intValue() : reply.code();
         }
     }
@@ -86,6 +86,9 @@ final class QueryHandler {
                 throw new IllegalStateException("a reply of " + written.bytes.length() + " bytes by " + transport);
             }
             metrics.replied(transport, written.counted(), written.reply.truncated());
+            if (written.age == Age.STALE && written.reply.code() == DnsResponseCode.NOERROR.intValue()) {
+                metrics.repliedStale();
+            }
             return written.bytes;
         } catch (RuntimeException mistake) {
             failed(mistake);

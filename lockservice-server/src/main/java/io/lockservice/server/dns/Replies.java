@@ -34,17 +34,13 @@ record Replies(Answers answers, int maxUdpBytes) {
      */
     record Reply(DnsResponse message, int code, boolean truncated) {}
 
-    /**
-     * The reply to a {@code query} from {@code address}.
-     *
-     * @param fresh whether the data of this replica is recent enough for an answer
-     */
-    Reply to(DnsQuery query, String address, Transport transport, boolean fresh) {
+    /** The reply to a {@code query} from {@code address}, from services of this {@code age}. */
+    Reply to(DnsQuery query, String address, Transport transport, Age age) {
         Edns edns = Edns.of(query);
         int most = transport == Transport.TCP ? MAX_TCP_BYTES : Math.min(maxUdpBytes, edns.payloadBytes());
         Fitting fitting = new Fitting(query, edns, most);
         return fitting.reply(
-                answer(query, edns, new QuerySource(address, fitting.left), fresh), transport == Transport.UDP);
+                answer(query, edns, new QuerySource(address, fitting.left), age), transport == Transport.UDP);
     }
 
     /** A truncated reply without records, which tells the client to retry with TCP. It is not larger than the query. */
@@ -54,7 +50,7 @@ record Replies(Answers answers, int maxUdpBytes) {
         return reply.finish(DnsResponseCode.NOERROR, true);
     }
 
-    private Answers.Answer answer(DnsQuery query, Edns edns, QuerySource source, boolean fresh) {
+    private Answers.Answer answer(DnsQuery query, Edns edns, QuerySource source, Age age) {
         if (!query.opCode().equals(DnsOpCode.QUERY)) {
             return Answers.Answer.refused(DnsResponseCode.NOTIMP);
         }
@@ -64,7 +60,7 @@ record Replies(Answers answers, int maxUdpBytes) {
         if (edns.version() > 0) {
             return Answers.Answer.refused(DnsResponseCode.BADVERS_OR_BADSIG);
         }
-        return answers.to(query.recordAt(DnsSection.QUESTION), source, fresh);
+        return answers.to(query.recordAt(DnsSection.QUESTION), source, age);
     }
 
     /** Builds a reply within a size limit. */

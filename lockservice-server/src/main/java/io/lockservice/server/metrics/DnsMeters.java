@@ -23,6 +23,7 @@ final class DnsMeters implements DnsMetrics {
 
     private final Map<Transport, Counter[]> replies = new EnumMap<>(Transport.class);
     private final Counter truncated;
+    private final Counter stale;
     private final Map<Dropped, Counter> dropped = new EnumMap<>(Dropped.class);
     private final AtomicInteger connections = new AtomicInteger();
 
@@ -38,6 +39,7 @@ final class DnsMeters implements DnsMetrics {
         }
         truncated = register.counter(
                 "lockservice.dns.truncated", QUERIES, "Truncated UDP replies, which tell the client to use TCP");
+        stale = register.counter("lockservice.dns.stale", QUERIES, "Answers from data older than dns.maxStaleMs");
         for (Dropped reason : Dropped.values()) {
             MeterRegistrar ofReason = register.tagged("reason", label(reason));
             String description = "Datagrams and connections of the DNS server that got no reply";
@@ -64,6 +66,11 @@ final class DnsMeters implements DnsMetrics {
             return BADVERS;
         }
         return code < BADVERS ? code : OTHER;
+    }
+
+    @Override
+    public void repliedStale() {
+        stale.increment();
     }
 
     @Override

@@ -42,7 +42,7 @@ final class AnswersTest {
     }
 
     private Answers.Answer ask(String name, DnsRecordType type) {
-        return answers.to(new DefaultDnsQuestion(name, type), ASKER, true);
+        return answers.to(new DefaultDnsQuestion(name, type), ASKER, Age.FRESH);
     }
 
     private Answers.Answer ask(String name, String type) {
@@ -217,7 +217,7 @@ final class AnswersTest {
     @CsvSource({"3, A", "255, A", "254, A", "0, A"})
     void otherClassesAreNotOurs(int dnsClass, String type) {
         DnsQuestion question = new DefaultDnsQuestion("web.service.paris.ls.", DnsRecordType.valueOf(type), dnsClass);
-        assertEquals(Answers.Answer.refused(DnsResponseCode.REFUSED), answers.to(question, ASKER, true));
+        assertEquals(Answers.Answer.refused(DnsResponseCode.REFUSED), answers.to(question, ASKER, Age.FRESH));
     }
 
     @ParameterizedTest
@@ -240,16 +240,62 @@ final class AnswersTest {
         assertNegative(DnsResponseCode.NOERROR, ask("service.paris.ls.", "SOA"));
     }
 
+    private Answers.Answer askStale(String name, String type) {
+        return answers.to(new DefaultDnsQuestion(name, DnsRecordType.valueOf(type)), ASKER, Age.STALE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "web.service, A",
+        "web.service, AAAA",
+        "web.service, SRV",
+        "web.service, TXT",
+        "_web._tcp.service, PTR",
+        "blue.tag.web.service, A"
+    })
+    void aStaleAnswerHasTheSameRecordsWithTheShortTtl(String name, String type) {
+        Answers.Answer fresh = ask(name + ".paris.ls.", type);
+        Answers.Answer stale = askStale(name + ".paris.ls.", type);
+        assertPositive(withShortTtl(fresh.answers()), stale);
+        assertEquals(withShortTtl(fresh.additional()), lines(stale.additional()));
+    }
+
+    private static List<String> withShortTtl(List<DnsRecord> records) {
+        return lines(records).stream()
+                .map(line -> line.replaceFirst(" 5 ", " 1 "))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db.service", "z.web.service", "red.tag.web.service", "_db._tcp.service", "other"})
+    void staleServicesNeverDenyAName(String name) {
+        for (String type : List.of("A", "AAAA", "SRV", "SOA", "NS", "ANY")) {
+            assertEquals(Answers.Answer.refused(DnsResponseCode.REFUSED), askStale(name + ".paris.ls.", type));
+        }
+    }
+
+    /** musl needs an answer for AAAA too. A resolver that minimises its queries needs one for each name above a service. */
+    @ParameterizedTest
+    @CsvSource({"a.web.service.paris.ls., AAAA", "service.paris.ls., A", "paris.ls., NS"})
+    void staleServicesSayForAShortTimeThatAKnownNameLacksAType(String name, String type) {
+        Answers.Answer answer = askStale(name, type);
+        assertEquals(DnsResponseCode.NOERROR, answer.code());
+        assertEquals(List.of(), answer.answers());
+        assertEquals(
+                List.of("paris.ls. 1 SOA paris.ls. hostmaster.paris.ls. 42 3600 600 86400 1"),
+                lines(answer.authority()));
+    }
+
     @Test
     void refusesQueriesWhileItsDataIsTooOld() {
         for (String name : List.of("web.service.paris.ls.", "nobody.service.paris.ls.", "paris.ls.")) {
             assertEquals(
                     Answers.Answer.refused(DnsResponseCode.REFUSED),
-                    answers.to(new DefaultDnsQuestion(name, DnsRecordType.A), ASKER, false));
+                    answers.to(new DefaultDnsQuestion(name, DnsRecordType.A), ASKER, Age.UNUSABLE));
         }
         assertEquals(
                 Answers.Answer.refused(DnsResponseCode.REFUSED),
-                answers.to(new DefaultDnsQuestion("rome.ls.", DnsRecordType.A), ASKER, false));
+                answers.to(new DefaultDnsQuestion("rome.ls.", DnsRecordType.A), ASKER, Age.UNUSABLE));
     }
 
     @ParameterizedTest

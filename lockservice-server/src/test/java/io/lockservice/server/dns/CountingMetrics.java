@@ -18,6 +18,11 @@ final class CountingMetrics implements DnsMetrics {
     }
 
     @Override
+    public void repliedStale() {
+        counts.merge("stale", 1, Integer::sum);
+    }
+
+    @Override
     public void dropped(Dropped reason) {
         counts.merge(reason.name(), 1, Integer::sum);
     }
@@ -38,7 +43,8 @@ final class CountingMetrics implements DnsMetrics {
     /** The number of all datagrams and queries. */
     int all() {
         return counts.entrySet().stream()
-                .filter(each -> !each.getKey().equals("truncated"))
+                .filter(each ->
+                        !each.getKey().equals("truncated") && !each.getKey().equals("stale"))
                 .mapToInt(Map.Entry::getValue)
                 .sum();
     }

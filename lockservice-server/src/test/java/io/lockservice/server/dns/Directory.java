@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 final class Directory {
     static final String CELL = "paris";
     static final long TTL_SECONDS = 5;
+    static final long STALE_TTL_SECONDS = 1;
     static final long SERIAL = 42;
 
     private final Map<String, List<Registered>> services = new HashMap<>();
@@ -36,6 +37,6 @@ final class Directory {
     }
 
     Answers answers(RandomGenerator random) {
-        return new Answers(new Zone(CELL, this::registered), random, () -> SERIAL, TTL_SECONDS);
+        return new Answers(new Zone(CELL, this::registered), random, () -> SERIAL, TTL_SECONDS, STALE_TTL_SECONDS);
     }
 }

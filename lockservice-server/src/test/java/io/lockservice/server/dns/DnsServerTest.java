@@ -30,6 +30,7 @@ import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -50,6 +51,7 @@ final class DnsServerTest {
     private final Directory directory = new Directory();
     private final CountingMetrics metrics = new CountingMetrics();
     private final ScriptedReplica replica = new ScriptedReplica();
+    private final AtomicBoolean allowsStale = new AtomicBoolean();
     private final AtomicLong nanos = new AtomicLong();
     private final DnsSettings settings = new DnsSettings(
             Directory.CELL, "127.0.0.1", 0, Settings.DEFAULT, new DnsSettings.Limits(1_000, 10_000, 3, PATIENCE_MS));
@@ -62,6 +64,7 @@ final class DnsServerTest {
                         replica,
                         (revision, then) -> then.run(),
                         asked.values().get(DNS_MAX_STALE_MS),
+                        allowsStale::get,
                         nanos::get,
                         () -> nanos.get() / 1_000_000),
                 metrics);
@@ -367,6 +370,25 @@ final class DnsServerTest {
         replica.answer(call -> new Reply.Done());
         until("it is answered again", () -> code(query.retain()).equals(DnsResponseCode.NOERROR));
         query.release();
+    }
+
+    @Test
+    void givesAndCountsStaleAnswersByUdpAndTcp() throws IOException {
+        allowsStale.set(true);
+        replica.refuse(ProblemCode.NO_LEADER);
+        nanos.addAndGet(TimeUnit.DAYS.toNanos(30));
+        assertTrue(udp(Messages.query(WEB, DnsRecordType.A)).isTruncated());
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(Messages.framed(Messages.query(WEB, DnsRecordType.A)));
+            DnsResponse whole = read(socket);
+            assertEquals(100, whole.count(DnsSection.ANSWER));
+            assertEquals(
+                    Directory.STALE_TTL_SECONDS,
+                    whole.recordAt(DnsSection.ANSWER).timeToLive());
+        }
+        assertEquals(DnsResponseCode.REFUSED, code(Messages.query("db.service.paris.ls.", DnsRecordType.A)));
+        assertEquals(2, metrics.count("stale"));
+        assertEquals(1, metrics.count("UDP 2"), "counted apart from other refusals");
     }
 
     @Test

@@ -77,7 +77,7 @@ final class HostilePacketsTest {
     private final Directory directory = new Directory();
     private final CountingMetrics metrics = new CountingMetrics();
     private final Freshness freshness =
-            new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
+            new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> false, () -> 0, () -> 0);
     private final QueryHandler queries = new QueryHandler(
             new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
     private final UdpServer server =

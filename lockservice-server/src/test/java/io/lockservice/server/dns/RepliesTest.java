@@ -51,7 +51,7 @@ final class RepliesTest {
 
     private DnsResponse ask(DnsQuery asked, Transport transport) {
         DnsQuery query = received(asked);
-        return read(query, replies.to(query, asker, transport, true));
+        return read(query, replies.to(query, asker, transport, Age.FRESH));
     }
 
     /** A query as the server receives it. */
@@ -108,7 +108,7 @@ final class RepliesTest {
         byte[] packet = Messages.bytes(Messages.query(WEB, DnsRecordType.A));
         packet[2] = (byte) (operation << 3);
         DnsQuery query = received(packet);
-        DnsResponse response = read(query, replies.to(query, asker, Transport.UDP, true));
+        DnsResponse response = read(query, replies.to(query, asker, Transport.UDP, Age.FRESH));
         assertEquals(DnsResponseCode.NOTIMP, response.code());
         assertEquals(operation, response.opCode().byteValue());
         assertEquals(Messages.ID, response.id());
@@ -288,7 +288,7 @@ final class RepliesTest {
                 .appendBytes(new byte[] {0, 1, 0, 1})
                 .getBytes();
         DnsQuery query = received(packet);
-        Replies.Reply reply = replies.to(query, asker, Transport.UDP, true);
+        Replies.Reply reply = replies.to(query, asker, Transport.UDP, Age.FRESH);
         assertEquals(DnsResponseCode.valueOf(expected.equals("REFUSED") ? 5 : 3).intValue(), reply.code(), what);
         byte[] message = codec.datagram(reply.message()).getBytes();
         query.release();

@@ -29,7 +29,8 @@ class StreamsFuzzTest {
     void streams() {
         Directory directory = new Directory();
         directory.add("web", "n1", new ServiceInstance("10.0.0.1", 80, List.of("tag"), Map.of("k", "v"), 1));
-        Freshness freshness = new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
+        Freshness freshness =
+                new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> false, () -> 0, () -> 0);
         freshness.tick();
         QueryHandler queries = new QueryHandler(
                 new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);

@@ -209,6 +209,7 @@ final class ReplicaMetricsTest {
         dns.replied(DnsMetrics.Transport.TCP, 16, false);
         dns.replied(DnsMetrics.Transport.TCP, 9, false);
         dns.dropped(DnsMetrics.Dropped.LIMITED);
+        dns.repliedStale();
         dns.connections(5);
         Exposed page = now();
         String replies = "lockservice_dns_replies_total";
@@ -219,6 +220,7 @@ final class ReplicaMetricsTest {
         assertEquals(1, page.value(replies, "transport=\"tcp\"", "code=\"other\""));
         assertEquals(1, page.value("lockservice_dns_truncated_total"));
         assertEquals(1, page.value("lockservice_dns_dropped_total", "reason=\"limited\""));
+        assertEquals(1, page.value("lockservice_dns_stale_total"));
         assertEquals(5, page.value("lockservice_dns_connections"));
     }
 

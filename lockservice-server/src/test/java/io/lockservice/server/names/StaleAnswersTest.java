@@ -28,10 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica without a leader answers DNS queries only until its data is too old. */
+/** A replica without a leader answers DNS queries only until its data is too old, unless it has {@code dns.staleTtlMs}. */
 @Timeout(120)
 final class StaleAnswersTest {
     private static final String NAME = "nobody.service.paris.ls.";
+    private static final String WEB = "web.service.paris.ls.";
     private static final long POLL_NANOS = 10_000_000;
 
     private final Vertx vertx = Vertx.vertx();
@@ -53,8 +54,12 @@ final class StaleAnswersTest {
     }
 
     private CellConfig config() throws Exception {
+        return config("{maxStaleMs: 1000}");
+    }
+
+    private CellConfig config(String dns) throws Exception {
         List<Integer> ports = FreePorts.take(9);
-        StringBuilder text = new StringBuilder("cell: paris\ndns: {maxStaleMs: 1000}\nreplicas:\n");
+        StringBuilder text = new StringBuilder("cell: paris\ndns: " + dns + "\nreplicas:\n");
         for (int i = 0; i < 3; i++) {
             text.append("- {id: ")
                     .append(i + 1)
@@ -94,8 +99,12 @@ final class StaleAnswersTest {
     }
 
     private static void until(DnsClient client, DnsResponseCode expected) {
+        until(client, NAME, expected);
+    }
+
+    private static void until(DnsClient client, String name, DnsResponseCode expected) {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (ask(client) != expected) {
+        while (ask(client, name) != expected) {
             assertTrue(System.nanoTime() - endNanos < 0, "it is not answered with " + expected);
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -155,5 +164,40 @@ final class StaleAnswersTest {
                 told = ask(client, "a.web.service.paris.ls.");
             }
         }
+    }
+
+    @Test
+    void anIsolatedReplicaKeepsItsNamesAlsoAfterARestart() throws Exception {
+        // Long before this age, the replica has noted on its disk that the registration is chosen.
+        CellConfig config = config("{maxStaleMs: 3000, staleTtlMs: 1000}");
+        ReplicaServer isolated = start(config, 1);
+        List<ReplicaServer> others = List.of(start(config, 2), start(config, 3));
+        DnsClient client = vertx.createDnsClient(isolated.dnsPort(), "127.0.0.1");
+        String session = send("POST", isolated.url() + "/v1/sessions", "{\"leaseMs\":600000}", "")
+                .getString("session");
+        send("PUT", isolated.url() + "/v1/services/web/a", "{\"address\":\"10.0.0.1\",\"port\":80}", session);
+        until(client, WEB, DnsResponseCode.NOERROR);
+        until(client, DnsResponseCode.NXDOMAIN);
+
+        for (ReplicaServer each : others) {
+            running.remove(each);
+            stop(each);
+        }
+        until(client, DnsResponseCode.REFUSED);
+        assertEquals(List.of("10.0.0.1"), addresses(client));
+
+        running.remove(isolated);
+        stop(isolated);
+        start(config, 1);
+        until(client, WEB, DnsResponseCode.NOERROR);
+        assertEquals(List.of("10.0.0.1"), addresses(client));
+        assertEquals(DnsResponseCode.REFUSED, ask(client));
+
+        start(config, 2);
+        until(client, DnsResponseCode.NXDOMAIN);
+    }
+
+    private static List<String> addresses(DnsClient client) {
+        return client.resolveA(WEB).toCompletionStage().toCompletableFuture().join();
     }
 }
