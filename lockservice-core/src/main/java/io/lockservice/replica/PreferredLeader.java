@@ -37,7 +37,7 @@ final class PreferredLeader {
         this.leadership = leadership;
     }
 
-    /** Hands over if that is due. {@code cell} is the view of this replica now. */
+    /** Hands over if that is due. {@code cell} is the last view of this replica. */
     void tick(Reply.CellState cell, long nowNanos) {
         List<Integer> fit = fit(cell, priority + 1);
         fitSinceNanos.keySet().retainAll(fit);

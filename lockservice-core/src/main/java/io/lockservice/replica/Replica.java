@@ -292,6 +292,8 @@ public final class Replica {
     }
 
     private void checkDeadlines() {
+        // This comes first, because a heartbeat beside the resignation could renew the lease that keeps the successor out.
+        preferred.tick(lastSeen, nowNanos);
         paxos.tick(nowNanos);
         term.tick();
         checkpoints.tick(nowNanos);
@@ -305,7 +307,6 @@ public final class Replica {
         gateway.follow(state.incarnationOf(settings.replicaId()));
         reportToPeers();
         lastSeen = describeCell();
-        preferred.tick(lastSeen, nowNanos);
         lastLocks = elapsed.locks(state);
         if (paxos.isRemoved()) {
             outbox.add(new Effect.StopReplica("this replica was removed from the cell", false));

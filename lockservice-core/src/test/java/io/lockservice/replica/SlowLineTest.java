@@ -72,7 +72,9 @@ final class SlowLineTest {
         fill(fileBytes);
         narrow(mbit, roundTripMs);
         cluster.restart(FAR);
-        travelsOnce(mbit, this::isUpToDate);
+        follow(mbit, this::isUpToDate);
+        // A new process does not know the round trip yet. On a long line it may ask two peers for its first entry.
+        assertCarried(TOTAL_BYTES, roundTripMs > 100 ? fileBytes : 0);
     }
 
     @OnEachLine
@@ -88,7 +90,8 @@ final class SlowLineTest {
         cluster.host(FAR).wipe();
         narrow(mbit, roundTripMs);
         cluster.restart(FAR);
-        travelsOnce(mbit, this::isUpToDate);
+        follow(mbit, this::isUpToDate);
+        assertOnce(TOTAL_BYTES);
         assertTrue(cluster.host(FAR).disk().checkpoints().newestSlot() > 0);
     }
 
@@ -96,7 +99,8 @@ final class SlowLineTest {
     void writesThatTheOthersDecide(int mbit, int roundTripMs, int fileBytes) {
         narrow(mbit, roundTripMs);
         fill(fileBytes);
-        travelsOnce(mbit, this::isUpToDate);
+        follow(mbit, this::isUpToDate);
+        assertOnce(TOTAL_BYTES);
     }
 
     @OnEachLine
@@ -157,11 +161,6 @@ final class SlowLineTest {
         return cluster.status(FAR).appliedSlot() == cluster.status(1).appliedSlot();
     }
 
-    private void travelsOnce(int mbit, BooleanSupplier isDone) {
-        follow(mbit, isDone);
-        assertOnce(TOTAL_BYTES);
-    }
-
     /** Runs for at most twice the time that the line needs, and some seconds for round trips. */
     private void follow(int mbit, BooleanSupplier isDone) {
         boolean hadLeader = false;
@@ -175,9 +174,13 @@ final class SlowLineTest {
     }
 
     private void assertOnce(int bytes) {
+        assertCarried(bytes, 0);
+    }
+
+    private void assertCarried(int bytes, int repeatedBytes) {
         // Copies may still be waiting.
         cluster.run(10_000);
         long carried = cluster.network().carriedBytes();
-        assertTrue(carried >= bytes && carried <= bytes * 1.2, carried + " bytes on the line");
+        assertTrue(carried >= bytes && carried <= bytes * 1.1 + repeatedBytes, carried + " bytes on the line");
     }
 }

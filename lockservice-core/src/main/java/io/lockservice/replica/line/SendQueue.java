@@ -38,7 +38,7 @@ public final class SendQueue {
     /** A large message that has waited for this long is on a slow line. */
     private static final long SLOW_MS = 20;
 
-    /** Such a message may need this long from leaving the queue until the peer has replied. */
+    /** A large message may need this long from leaving the queue until the peer has replied. */
     private static final long UNDER_WAY_MS = 1_000;
 
     private static final byte[] BACKLOG = encode(new Message.Backlog(true));
@@ -65,7 +65,7 @@ public final class SendQueue {
     private final int leastBytes;
     private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
 
-    /** When large messages have left on a slow line, by subject, oldest first. */
+    /** When large messages have left, by subject, oldest first. */
     private final Map<Object, Long> leftMs = new LinkedHashMap<>();
 
     private long bytes;
@@ -207,7 +207,8 @@ public final class SendQueue {
     private void noteLeft(Object subject, Waiting sent, long nowMs) {
         if (sent.message.length > Lane.SMALL_BYTES) {
             leftMs.values().removeIf(left -> nowMs - left >= UNDER_WAY_MS);
-            if (subject != sent && nowMs - sent.sinceMs >= SLOW_MS) {
+            // A busy follower drops proposals, and needs their copies soon. So these are only dropped on a slow line.
+            if (subject != sent && (sent.lane == Lane.LARGE_CALLS || nowMs - sent.sinceMs >= SLOW_MS)) {
                 leftMs.put(subject, nowMs);
             }
         }

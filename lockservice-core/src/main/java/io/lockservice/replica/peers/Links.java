@@ -205,7 +205,7 @@ public final class Links implements Lines {
     @Override
     public long delayNanos(int id) {
         Peer peer = peers.get(id);
-        long roundTripMs = peer != null && answers(peer) ? Math.min(peer.roundTripMs, LONGEST_DELAY_MS) : 0;
+        long roundTripMs = peer == null ? 0 : Math.min(peer.roundTripMs, LONGEST_DELAY_MS);
         return (roundTripMs + (isBusy(id) ? BUSY_MS : 0)) * 1_000_000;
     }
 }
