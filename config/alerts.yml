@@ -26,8 +26,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The next replica that fails stops cell {{ $labels.cell }}'
-          runbook_url: docs/running/troubleshooting.md#a-replica-or-the-leader-dies
+          summary: 'The next replica that fails can stop cell {{ $labels.cell }}; lockctl status says why'
+          runbook_url: docs/running/troubleshooting.md#no-replica-may-fail
 
       - alert: LockserviceReplicaDown
         expr: up{job=~"lockservice.*"} < 1

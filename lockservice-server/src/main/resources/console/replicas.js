@@ -1,4 +1,4 @@
-// The replicas and how far each has the log.
+// The replicas, how far each has the log, and which hears which.
 
 import {html} from './htm.js';
 import {Action, Badge, count, duration, hostAndPort} from './parts.js';
@@ -9,7 +9,9 @@ const isBehind = replica => replica.lagSlots > 0;
 export const State = ({replica}) => (replica.refusal ? html`<${Badge} level="bad">too old<//>` : replica.reachable === false
     ? html`<${Badge} level="bad">no answer<//>`
     : replica.reachable === null ? html`<${Badge}>unknown<//>`
-        : html`<${Badge} level=${replica.role === 'learner' || replica.diskLow ? 'warn' : 'good'}>${replica.role}${replica.diskLow && ', disk nearly full'}<//>`);
+        : html`<${Badge} level=${replica.role === 'learner' || replica.diskLow || replica.problem ? 'warn' : 'good'}>${replica.role}${replica.diskLow && ', disk nearly full'}<//>`);
+
+const ProblemOf = ({replica}) => replica.problem && html`<p class="aside">It ${replica.problem}.</p>`;
 
 /** Browsers let a page ask its own replica only, so the user goes to the console of another one to see what that knows. */
 const consoleOf = ({host, http}) => `${location.protocol}//${hostAndPort(host, http)}/${location.hash}`;
@@ -29,6 +31,7 @@ export const ReplicaCards = ({cell}) => html`
             <h2>Replica ${replica.id}</h2><${State} replica=${replica} />
             ${replica.appliedSlot !== null && html`
                 <p><b>${count(replica.appliedSlot)}</b> ${isBehind(replica) ? `${count(replica.lagSlots)} behind` : 'last slot'}</p>`}
+            <${ProblemOf} replica=${replica} />
             ${!replica.reachable && html`<p>${replica.lastHeardMs === null ? 'Not heard from' : `Last heard ${lastHeard(replica)}`}
                 ${' '}at <span class="name">${hostAndPort(replica.host, replica.http)}</span></p>`}
         </li>`)}
@@ -46,15 +49,32 @@ export function Replicas({cell, user}) {
         ${cell.level && html`<p class="lead">The cluster version is ${cell.level}${cell.heldBack ? `: ${cell.heldBack}` : ''}.</p>`}
         <${Table} label="Replicas" kind="members" keyOf=${each => each.id} rows=${cell.replicas} empty="This replica knows no others." columns=${[
             ['Replica', each => html`<b>Replica ${each.id}</b>`, '', each => each.id],
-            ['State', each => html`<${State} replica=${each} />`],
+            ['State', each => html`<${State} replica=${each} /><${ProblemOf} replica=${each} />`],
             ['Log', each => html`<${Position} replica=${each} end=${end} />`],
             ['Behind', each => count(each.lagSlots), 'number', each => each.lagSlots],
             ['Last heard', lastHeard, 'number'],
             ['Version', each => count(each.version), 'number', each => each.version],
+            ...(cell.replicas.some(each => each.priority > 0) ? [['Priority', each => count(each.priority), 'number', each => each.priority]] : []),
             ['Address', each => html`<a class="name" href=${consoleOf(each)}>${hostAndPort(each.host, each.http)}</a>`, 'address'],
             ...(user.operator ? [['Action', makeLeader, 'action']] : []),
-        ]} />`;
+        ]} />
+        ${cell.replicas.some(each => each.hears?.length > 0) && html`<${Links} replicas=${cell.replicas} />`}`;
 }
+
+function heard(listener, sender) {
+    if (listener.id === sender.id) return '–';
+    const link = listener.hears.find(each => each.replica === sender.id);
+    if (!link) return html`<${Badge}>unknown<//>`;
+    if (!link.heard) return html`<${Badge} level="bad">no<//>`;
+    return link.roundTripMs === null ? html`<${Badge} level="warn">one way<//>` : `${count(link.roundTripMs)} ms`;
+}
+
+const Links = ({replicas}) => html`
+    <h2>Links and round trips</h2>
+    <${Table} label="Links" keyOf=${each => each.id} rows=${replicas} columns=${[
+        ['Replica', each => html`<b>Replica ${each.id}</b>`],
+        ...replicas.map(sender => [`Hears ${sender.id}`, each => heard(each, sender), 'number']),
+    ]} />`;
 
 /** How many slots of the log a bar shows, at least. */
 const SCALE = 1_000;

@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
+import io.lockservice.api.Spares;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
@@ -28,8 +29,6 @@ record CellView(
         IntFunction<PeerView> peers,
         IntFunction<DiskSpace> rooms,
         IntFunction<Reply.ReplicaHealth> reported) {
-    static final String SILENT = "does not answer the leader";
-
     /** The status of the cell, with the counts of {@code state}. */
     Reply.CellState describe(StateMachine state) {
         return new Reply.CellState(
@@ -75,7 +74,7 @@ record CellView(
         // A new leader does not treat any follower as silent yet, so a follower must also have reported its chosen
         // prefix.
         if (!view.reachable() || view.chosenSlot() < 0) {
-            return SILENT;
+            return Spares.SILENT;
         } else if (rooms.apply(said.id()) == DiskSpace.NONE) {
             return "has a full disk";
         }

@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
+import io.lockservice.api.Spares;
 import io.lockservice.paxos.Leadership;
 import java.util.Comparator;
 import java.util.List;

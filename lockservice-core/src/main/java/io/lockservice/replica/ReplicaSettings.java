@@ -4,6 +4,7 @@ import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
 import io.lockservice.log.Configuration;
+import io.lockservice.paxos.Leadership;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Version;
 
@@ -89,6 +90,11 @@ public record ReplicaSettings(
                 noteEveryMs,
                 processes,
                 version);
+    }
+
+    /** With these {@code values}, the leader still counts on a killed follower for this long. */
+    public static long silentAfterMs(Settings values) {
+        return Leadership.silentAfterMs(values);
     }
 
     /** The same settings with another priority. */

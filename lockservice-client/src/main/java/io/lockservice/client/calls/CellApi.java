@@ -55,7 +55,49 @@ public final class CellApi {
             boolean diskLow,
             @Nullable Integer version,
             String refusal,
-            JsonNode json) {}
+            String problem,
+            @Nullable Integer priority,
+            List<Link> hears,
+            JsonNode json) {
+        /** Stays because it was released. */
+        public Replica(
+                int id,
+                String host,
+                int http,
+                String incarnation,
+                String role,
+                @Nullable Boolean reachable,
+                @Nullable Long chosenSlot,
+                @Nullable Long appliedSlot,
+                @Nullable Long lagSlots,
+                @Nullable Long lastHeardMs,
+                boolean diskLow,
+                @Nullable Integer version,
+                String refusal,
+                JsonNode json) {
+            this(
+                    id,
+                    host,
+                    http,
+                    incarnation,
+                    role,
+                    reachable,
+                    chosenSlot,
+                    appliedSlot,
+                    lagSlots,
+                    lastHeardMs,
+                    diskLow,
+                    version,
+                    refusal,
+                    "",
+                    null,
+                    List.of(),
+                    json);
+        }
+    }
+
+    /** Whether the messages of {@code replica} arrive. */
+    public record Link(int replica, boolean heard, @Nullable Integer roundTripMs) {}
 
     /** {@code tag} changes with the members. */
     public record Members(String tag, @Nullable Integer leader, List<Member> replicas) {}
@@ -96,6 +138,8 @@ public final class CellApi {
     public record Liveness(boolean live) {}
 
     public record Readiness(boolean ready, String reason, String role, String warning) {}
+
+    public record StopAnswer(int replica, boolean mayStop) {}
 
     public static ApiCall<Cell> getCell() {
         return ApiCall.of(Operation.get(Paths.CELL), Cell.class);
@@ -168,6 +212,11 @@ public final class CellApi {
 
     public static ApiCall<Readiness> isReady() {
         return ApiCall.of(Operation.get("/health/ready"), Readiness.class);
+    }
+
+    /** Fails unless the answer is yes. */
+    public static ApiCall<StopAnswer> mayStop(int replica) {
+        return ApiCall.of(Operation.get("/health/may-stop"), StopAnswer.class).query("replica", replica);
     }
 
     public static ApiCall<String> getMetrics() {

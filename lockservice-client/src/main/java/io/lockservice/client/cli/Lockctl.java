@@ -10,6 +10,7 @@ import io.lockservice.client.cli.acl.ShowCommand;
 import io.lockservice.client.cli.cell.BackupCommand;
 import io.lockservice.client.cli.cell.BenchCommand;
 import io.lockservice.client.cli.cell.CertsCommand;
+import io.lockservice.client.cli.cell.MayStopCommand;
 import io.lockservice.client.cli.cell.MembersCommand;
 import io.lockservice.client.cli.cell.StatusCommand;
 import io.lockservice.client.cli.cell.TokenCommand;
@@ -116,6 +117,7 @@ final class Lockctl {
             "render",
             "members",
             "transfer",
+            "may-stop",
             "upgrade",
             "backup",
             "bench",
@@ -274,6 +276,7 @@ final class Lockctl {
                         .addSubcommand(new MembersCommand.ListMembers(shell))
                         .addSubcommand(new MembersCommand.Add(shell))
                         .addSubcommand(new MembersCommand.Remove(shell));
+            case "may-stop" -> new MayStopCommand(shell);
             case "transfer" -> new TransferCommand(shell);
             case "upgrade" -> new CommandLine(new UpgradeCommand()).addSubcommand(new UpgradeCommand.Finish(shell));
             case "backup" -> new BackupCommand(shell);

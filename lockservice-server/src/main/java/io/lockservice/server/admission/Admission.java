@@ -1,7 +1,11 @@
 package io.lockservice.server.admission;
 
+import io.lockservice.api.Answer;
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply.Use;
+import io.lockservice.api.Request;
 import io.lockservice.check.Check;
+import io.lockservice.replica.Input;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.security.Audit;
@@ -62,6 +66,11 @@ public final class Admission {
         }
         this.replies =
                 new ReplyMemory(limiter(Limit.REPLY_BYTES), tenant -> refusals.reached(Limit.REPLY_BYTES, tenant));
+    }
+
+    /** Reads the leader's view of the cell in the replica's own name. No share of a caller counts this, so the port must limit how often it asks. */
+    public void describeCell(long timeoutMs, Consumer<Answer> next) {
+        calls.call(ClientCall.of(new Request.GetCell()), timeoutMs, Input.Called.LINEARIZABLE, next);
     }
 
     /**

@@ -43,6 +43,7 @@ import io.lockservice.server.http.resource.lock.SequencersResource;
 import io.lockservice.server.http.resource.lock.SessionsResource;
 import io.lockservice.server.http.resource.monitoring.CellHistory;
 import io.lockservice.server.http.resource.monitoring.HealthResource;
+import io.lockservice.server.http.resource.monitoring.MayStopResource;
 import io.lockservice.server.http.resource.monitoring.MetricsResource;
 import io.lockservice.server.http.resource.monitoring.QuotasResource;
 import io.lockservice.server.http.resource.monitoring.ServiceMetrics;
@@ -91,6 +92,7 @@ final class Routes {
         var history = new CellHistory(settings.replica(), httpMetrics::history);
         var quotas = new QuotasResource(admission, settings.replica(), settings.values());
         var health = new HealthResource(server.replica());
+        var mayStop = new MayStopResource(admission, settings.replica(), settings.values());
         var metrics =
                 new MetricsResource(httpMetrics::text, new ServiceMetrics(view, settings.cell(), settings.replica()));
         // The router tries one path after the other, so the busiest come first.
@@ -151,6 +153,8 @@ final class Routes {
                 new Route(GET, "/v1/quotas", quotas::show, QUERY),
                 new Route(GET, "/health/live", health::live, PUBLIC, PROBE, ANY_TYPE),
                 new Route(GET, "/health/ready", health::ready, PUBLIC, PROBE, ANY_TYPE),
+                // No probe, because it waits, and must not occupy the connections that are kept for probes.
+                new Route(GET, "/health/may-stop", mayStop::ask, PUBLIC, QUERY, ANY_TYPE),
                 new Route(GET, "/metrics", metrics::show, ANY_TYPE),
                 new Route(GET, "/problems/{code}", ProblemsResource::explain, PUBLIC, ANY_TYPE),
                 new Route(GET, "/openapi.yaml", OpenApiResource::show, PUBLIC, ANY_TYPE),

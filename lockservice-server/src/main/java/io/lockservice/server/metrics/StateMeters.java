@@ -17,7 +17,7 @@ final class StateMeters {
         register.gauge(
                 "lockservice.fault.tolerance",
                 "voters",
-                "Number of voters that may still fail without stopping the cell; only the leader knows",
+                "Any this many voters may stop, the leader included, and the cell still writes; only the leader knows",
                 () -> tolerance(cell.get()));
         register.gauge("lockservice.cell.voters", "voters", "Replicas with a vote", () -> voters(cell.get()));
         register.gauge(
@@ -28,7 +28,7 @@ final class StateMeters {
         register.gauge(
                 "lockservice.replica.ready",
                 MeterRegistrar.BOOLEAN,
-                "1 if this replica can serve: it knows a leader and has caught up",
+                "1 if this replica can serve: it knows a serving leader, that leader hears it, and it has caught up",
                 () -> MeterRegistrar.number(replica.get().ready()));
         register.gauge(
                 "lockservice.disk.low",

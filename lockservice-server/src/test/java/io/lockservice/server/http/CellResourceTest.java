@@ -54,7 +54,10 @@ final class CellResourceTest extends ResourceTest {
                         6,
                         "waiting",
                         List.of(new Reply.MemberVersion(2, 7, ""), new Reply.MemberVersion(5, 1, "too old")),
-                        false)));
+                        false),
+                List.of(
+                        new Reply.ReplicaHealth(2, "", 9, List.of(new Reply.Link(5, false, -1))),
+                        new Reply.ReplicaHealth(5, "is stopping", 0, List.of()))));
 
         Wire.Response response = server.get("/v1/cell?consistency=stale");
 
@@ -67,13 +70,43 @@ final class CellResourceTest extends ResourceTest {
                         + "\"replicas\":[{\"id\":2,\"host\":\"::1\",\"http\":7302,"
                         + "\"incarnation\":\"ffffffffffffffff\","
                         + "\"role\":\"leader\",\"reachable\":true,\"chosenSlot\":10,\"appliedSlot\":9,"
-                        + "\"lagSlots\":0,\"lastHeardMs\":0,\"diskLow\":false,\"version\":7,\"refusal\":null},"
+                        + "\"lagSlots\":0,\"lastHeardMs\":0,\"diskLow\":false,\"version\":7,\"refusal\":null,"
+                        + "\"problem\":null,\"priority\":9,\"hears\":[{\"replica\":5,\"heard\":false,\"roundTripMs\":null}]},"
                         + "{\"id\":5,\"host\":\"five\",\"http\":7305,\"incarnation\":null,"
                         + "\"role\":\"follower\",\"reachable\":null,\"chosenSlot\":null,\"appliedSlot\":null,"
-                        + "\"lagSlots\":null,\"lastHeardMs\":null,\"diskLow\":true,\"version\":1,\"refusal\":\"too old\"}],"
+                        + "\"lagSlots\":null,\"lastHeardMs\":null,\"diskLow\":true,\"version\":1,\"refusal\":\"too old\","
+                        + "\"problem\":\"is stopping\",\"priority\":null,\"hears\":[]}],"
                         + "\"sessions\":11,\"nodes\":12,\"locks\":13,\"uncheckedInstances\":0,\"maxBodyBytes\":1048576,\"maxContentBytes\":262144}",
                 response.text());
         assertEquals("ffffffffffffffff", response.header("Lockservice-Data"), "what is known");
+    }
+
+    @Test
+    void saysWhetherAReplicaMayStop() {
+        replica.answer(call -> new Reply.CellState(
+                List.of(
+                        new Reply.ReplicaState(1, "a", 1, 1, "follower", true, 9, 9, 0, 0),
+                        new Reply.ReplicaState(2, "b", 1, 1, "leader", true, 9, 9, 0, 0),
+                        new Reply.ReplicaState(3, "c", 1, 1, "follower", false, 9, 9, 0, 900)),
+                0,
+                0,
+                1,
+                0));
+
+        Wire.Response no = server.get("/health/may-stop");
+
+        assertEquals(Input.Called.LINEARIZABLE, replica.next().maxStaleMs());
+        assertEquals(503, no.status());
+        assertEquals(
+                "{\"replica\":1,\"mayStop\":false,"
+                        + "\"reason\":\"the cell could not write without replica 1: replica 3 does not answer the leader\"}",
+                no.text());
+        assertEquals(
+                "{\"replica\":3,\"mayStop\":true}",
+                server.get("/health/may-stop?replica=3").text());
+        assertEquals(404, server.get("/health/may-stop?replica=4").status());
+        assertEquals(400, server.get("/health/may-stop?replica=x").status());
+        assertEquals(400, server.get("/health/may-stop?id=3").status());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.lockservice.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
@@ -10,7 +11,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +45,41 @@ final class FaultToleranceTest {
             awaitLeader(cell, 1);
             cell.awaitCell(each -> each.get("faultTolerance").asInt() == 1);
         }
+    }
+
+    @Test
+    void noOtherReplicaMayStopRightAfterOneIsKilled(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory)) {
+            cell.startAll();
+            cell.awaitAllReady();
+            int leader = cell.awaitLeader(0);
+            int killed = leader % CellProcesses.REPLICAS + 1;
+            int other = killed % CellProcesses.REPLICAS + 1;
+            Backoff backoff = new Backoff();
+            while (mayStop(cell, killed).join().statusCode() != 200) {
+                backoff.pause();
+            }
+
+            cell.kill(killed);
+            // These arrive together, and so share reads.
+            for (var question : Stream.of(leader, other, other, other)
+                    .map(id -> mayStop(cell, id))
+                    .toList()) {
+                assertEquals(503, question.join().statusCode(), question.join().body());
+            }
+
+            cell.kill(leader);
+            String alone = mayStop(cell, other).join().body();
+            assertTrue(alone.contains("the cell has no leader"), alone);
+        }
+    }
+
+    private CompletableFuture<HttpResponse<String>> mayStop(CellProcesses cell, int id) {
+        return http.sendAsync(
+                HttpRequest.newBuilder(cell.uri(id, "/health/may-stop"))
+                        .timeout(CellProcesses.WITHIN)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     /** Waits until the leader's metrics report this fault tolerance, and returns them. */

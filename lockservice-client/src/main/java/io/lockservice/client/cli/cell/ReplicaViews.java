@@ -106,7 +106,18 @@ final class ReplicaViews {
                         heard(view.value()));
             }
         });
-        shell.print(Shell.listed("views", list), table::print);
+        shell.print(Shell.listed("views", list), () -> {
+            table.print();
+            Replicas.printHealth(shell.console(), ownEntries());
+        });
+    }
+
+    /** What each replica says of itself. Its word on the others may be missing, because their links are cut. */
+    private List<CellApi.Replica> ownEntries() {
+        return views.values().stream()
+                .map(Raw::value)
+                .flatMap(view -> view.replicas().stream().filter(each -> each.id() == view.replica()))
+                .toList();
     }
 
     private static String heard(CellApi.Cell view) {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "status",
         description =
-                "Shows the leader, which replicas answer, and how many more may fail. Without a leader, shows what each replica knows.")
+                "Shows the leader, which replica hears which, and how many more may fail. Without a leader, shows what each replica knows.")
 public final class StatusCommand extends CellCommand {
 
     public StatusCommand(Shell shell) {
@@ -114,6 +114,7 @@ public final class StatusCommand extends CellCommand {
         }
         console().line("");
         Replicas.print(console(), cell.replicas());
+        Replicas.printHealth(console(), cell.replicas());
     }
 
     private void warn(String title, String problem) {

@@ -456,7 +456,7 @@ public final class Exchange {
     }
 
     /** Runs {@code action} on the connection's event loop. If it throws, the exception becomes the reply. */
-    void onEventLoop(Runnable action) {
+    public void onEventLoop(Runnable action) {
         if (Thread.currentThread() == eventLoop || context == null) {
             guard(action);
         } else {

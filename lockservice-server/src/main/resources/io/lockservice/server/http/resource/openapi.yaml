@@ -1859,7 +1859,7 @@ paths:
       security: []
       responses:
         '200':
-          description: The replica can serve.
+          description: The replica knows a serving leader, that leader hears it, and it has caught up.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
@@ -1877,6 +1877,42 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Readiness'}
               example: {ready: false, reason: there is no leader, role: candidate}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /health/may-stop:
+    get:
+      operationId: mayStop
+      tags: [replica]
+      summary: Ask whether a replica may stop now
+      description: >-
+        The answer takes about a second, so that a replica that was killed just before does not count. A yes reserves nothing. An id that
+        is not a member gets `404 not-found`.
+      security: []
+      parameters:
+        - name: replica
+          in: query
+          description: The id of a member. The default is the replica that is asked.
+          schema: {type: integer, minimum: 1, maximum: 255}
+      responses:
+        '200':
+          description: The cell goes on writing without the replica.
+          headers:
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StopAnswer'}
+              example: {replica: 1, mayStop: true}
+        '503':
+          description: The cell needs the replica, or has no leader. `reason` says why.
+          headers:
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
+            Retry-After: {$ref: '#/components/headers/RetryAfter'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StopAnswer'}
+              example: {replica: 1, mayStop: false, reason: 'the cell could not write without replica 1: replica 3 does not answer the leader'}
         default: {$ref: '#/components/responses/Problem'}
 
   /metrics:
@@ -3218,7 +3254,7 @@ components:
         identities: {type: boolean, description: whether callers can authenticate}
         strictAcls: {type: boolean, description: 'whether the cell has strict ACLs, see `POST /v1/acl-check/strict`'}
         closed: {type: boolean, deprecated: true, description: the old name of `strictAcls`}
-        faultTolerance: {type: [integer, 'null'], description: how many more replicas may fail}
+        faultTolerance: {type: [integer, 'null'], description: 'any that many replicas may stop, the leader included, and the cell still writes'}
         level: {type: [integer, 'null'], description: the cluster version that every member was known to run. It never falls}
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}
         heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
@@ -3246,6 +3282,19 @@ components:
         diskLow: {type: boolean, description: whether its disk is full or nearly full}
         version: {type: [integer, 'null'], description: the version of its messages and commands}
         refusal: {type: [string, 'null'], description: why the cell refuses it}
+        problem: {type: [string, 'null'], description: 'why the cell cannot count on it, in words that follow "replica N"'}
+        priority: {type: [integer, 'null'], description: the replica with the highest one is the preferred leader}
+        hears:
+          type: array
+          description: Whether it hears each other replica. Empty if nothing is known, as with a leader before version 9.
+          items: {$ref: '#/components/schemas/ReplicaLink'}
+    ReplicaLink:
+      type: object
+      required: [replica, heard, roundTripMs]
+      properties:
+        replica: {type: integer, description: the id of the sender}
+        heard: {type: boolean, description: whether its messages arrive}
+        roundTripMs: {type: [integer, 'null'], description: 'the last round trip, `null` unless both replicas hear each other'}
     History:
       type: object
       required: [replica, intervalMs, samples]
@@ -3326,6 +3375,13 @@ components:
         reason: {type: string, description: why the replica cannot serve}
         role: {type: string}
         warning: {type: string, description: for the operator}
+    StopAnswer:
+      type: object
+      required: [replica, mayStop]
+      properties:
+        replica: {type: integer}
+        mayStop: {type: boolean}
+        reason: {type: string, description: why the replica must not stop}
     Problem:
       type: object
       description: A refusal (RFC 9457). Some codes add fields.

@@ -72,6 +72,7 @@ public record CellResource(
         JsonText.objects(json, "replicas", state.replicas(), (each, replica) -> {
             replica(each, replica, answer);
             version(each, replica.id(), level == null ? List.of() : level.members());
+            health(each, replica.id(), answer, state.health() == null ? List.of() : state.health());
         });
         json.writeNumberField("sessions", state.sessions());
         json.writeNumberField("nodes", state.nodes());
@@ -124,6 +125,23 @@ public record CellResource(
                 .orElse(new Reply.MemberVersion(replica, 0, ""));
         JsonText.known(json, "version", member.version() == 0 ? -1 : member.version());
         json.writeStringField("refusal", nullIfEmpty(member.refusal()));
+    }
+
+    private static void health(JsonGenerator json, int replica, Answer answer, List<Reply.ReplicaHealth> all)
+            throws IOException {
+        Reply.ReplicaHealth health = all.stream()
+                .filter(each -> each.id() == replica)
+                .findFirst()
+                .orElse(new Reply.ReplicaHealth(replica, "", -1, List.of()));
+        json.writeStringField("problem", nullIfEmpty(health.problem()));
+        // The priority of another replica comes in the same report as its links.
+        boolean hasReported = replica == answer.replica() || !health.links().isEmpty();
+        JsonText.known(json, "priority", hasReported ? health.priority() : -1);
+        JsonText.objects(json, "hears", health.links(), (each, link) -> {
+            each.writeNumberField("replica", link.from());
+            each.writeBooleanField("heard", link.isHeard());
+            JsonText.known(each, "roundTripMs", link.roundTripMs());
+        });
     }
 
     private static @Nullable String nullIfEmpty(String text) {

@@ -1,6 +1,5 @@
-package io.lockservice.replica;
+package io.lockservice.api;
 
-import io.lockservice.api.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * each of them and the leader hear each other. A voter with a nearly full disk does not count, because the cell would refuse to grow.
  */
 public final class Spares {
+    /** The problem of a replica from which the leader gets no answer. */
+    public static final String SILENT = "does not answer the leader";
+
     private final Map<Integer, Reply.ReplicaState> voters = new TreeMap<>();
     private final Map<Integer, Reply.ReplicaHealth> health = new TreeMap<>();
     private final int majority;
@@ -25,7 +27,8 @@ public final class Spares {
                 cell.health());
     }
 
-    Spares(List<Reply.ReplicaState> voting, @Nullable List<Reply.ReplicaHealth> told) {
+    /** For these voters. {@code told} is null if the leader is too old to tell their health. */
+    public Spares(List<Reply.ReplicaState> voting, @Nullable List<Reply.ReplicaHealth> told) {
         voting.forEach(each -> voters.put(each.id(), each));
         if (told != null) {
             told.forEach(each -> health.put(each.id(), each));
@@ -79,7 +82,7 @@ public final class Spares {
     }
 
     /** Whether {@code replica} could lead now, without the loss of a follower that counts. */
-    boolean canLead(int replica) {
+    public boolean canLead(int replica) {
         List<Integer> able = able(false, 0);
         return able.contains(replica) && able.size() >= majority && ledBy(replica, able) == able.size();
     }
@@ -99,7 +102,7 @@ public final class Spares {
         Reply.ReplicaState state = voters.get(id);
         Reply.ReplicaHealth told = health.get(id);
         if (state == null || !state.reachable() || state.chosenSlot() < 0) {
-            return CellView.SILENT;
+            return SILENT;
         } else if (told != null && !told.problem().isEmpty()) {
             return told.problem();
         }

@@ -1,0 +1,78 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.process.Backoff;
+import io.lockservice.process.CellProcesses;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The question before maintenance, and what the status says meanwhile. */
+@Tag("long")
+@Timeout(240)
+class MayStopCommandTest {
+    private static Ran run(CellProcesses cell, String line) {
+        return Ran.of(cell.urls(), "", line.split(" "));
+    }
+
+    private static Ran run(TokenCell cell, String line) {
+        return Ran.with(cell.environment("operator"), "", line.split(" "));
+    }
+
+    private static void awaitStatus(CellProcesses cell, String options, String pattern) throws InterruptedException {
+        Backoff backoff = new Backoff();
+        while (!run(cell, "status" + options).out().matches("(?s).*" + pattern + ".*")) {
+            backoff.pause();
+        }
+    }
+
+    @Test
+    void theAnswerIsNoFromAKillUntilTheReplicaIsBack(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory)) {
+            Files.writeString(cell.config(), Files.readString(cell.config()).replace("id: 1,", "id: 1, priority: 7,"));
+            cell.startAll();
+            cell.awaitAllReady();
+            assertEquals(
+                    "yes: replica 3 may stop\n",
+                    run(cell, "may-stop 3 --wait 2m").succeeded().out());
+            awaitStatus(cell, "", "HEARS 3 +PRIORITY\n1 +- +\\d+ ms +\\d+ ms +7\n");
+            run(cell, "may-stop 9").failed(2, "not a member");
+            run(cell, "may-stop 1 --wait soon").failed(2, "not a duration");
+
+            cell.kill(3);
+            Ran no = run(cell, "may-stop 2 --json --timeout 60");
+            assertEquals(1, no.status(), no::toString);
+            assertTrue(no.json().path("reason").asText().contains("replica 3 does not answer"), no::toString);
+            run(cell, "may-stop 3 --wait 2m").succeeded();
+            awaitStatus(cell, "", "replica 2 does not hear replica 3\nreplica 3 does not answer the leader\n");
+
+            cell.kill(2);
+            assertEquals(new Ran(1, "no: the cell has no leader\n", ""), run(cell, "may-stop 1 --timeout 3"));
+            awaitStatus(cell, " --timeout 2", "replica 1 does not hear replica 2 or replica 3\n");
+
+            cell.kill(1);
+            run(cell, "may-stop 1 --timeout 1").failed(3, "no replica");
+            Ran.interrupted(cell.urls(), "waiting", cell::startAll, "may-stop", "1", "--wait", "3m", "--timeout", "2")
+                    .succeeded();
+        }
+    }
+
+    @Test
+    @Tag("releases")
+    void replicasOfThePreviousReleaseAreJudgedToo(@TempDir Path directory) throws Exception {
+        try (TokenCell cell = new TokenCell(directory, 3)) {
+            cell.startReleased(1, 2, 3);
+            run(cell, "may-stop 3 --wait 2m").succeeded();
+            cell.stop(3);
+            assertEquals(1, run(cell, "may-stop 2").status());
+            cell.start(3);
+            run(cell, "may-stop 2 --wait 2m").succeeded();
+        }
+    }
+}
