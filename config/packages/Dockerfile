@@ -20,7 +20,8 @@ VOLUME /var/lib/lockservice
 EXPOSE 7301 7401
 # The replica hands over its leadership when it gets TERM, and ends within five seconds.
 STOPSIGNAL SIGTERM
-# Asks at the address where the server really listens, so that this needs no configuration and no second Java. Of its ports, only
-# that of HTTP lets more than 100 connections wait. A replica with a large state takes minutes to start.
-HEALTHCHECK --start-period=10m CMD at=$(ss -Hltnp | awk '/"java"/ && $3 > 100 {sub(/^\*/, "127.0.0.1", $4); print $4; exit}'); ask() { curl -sfgk -m 10 --noproxy '*' -H 'Host: localhost' -o /dev/null "$1://$at/health/live"; }; [ -n "$at" ] && { ask http || ask https; } || exit 1
+# Asks at the addresses where the server really listens, so that this needs no configuration and no second Java. Only the ports of HTTP
+# and ZooKeeper let more than 100 connections wait, and the kernel lists them in any order. ZooKeeper's ports log a warning for each
+# request, so the check begins with the lowest file descriptor: the server opens HTTP first. A large state takes minutes to start.
+HEALTHCHECK --start-period=10m CMD for at in $(ss -Hltnp | awk '/"java"/ && $3 > 100 {sub(/^\*/, "127.0.0.1", $4); sub(/.*fd=/, "", $6); print $6 + 0, $4}' | sort -n | cut -d ' ' -f 2); do for scheme in http https; do curl -sfgk -m 10 --noproxy '*' -H 'Host: localhost' -o /dev/null "$scheme://$at/health/live" && exit 0; done; done; exit 1
 ENTRYPOINT ["lockservice-server"]
