@@ -90,20 +90,48 @@ jobs:
           MAVEN_CENTRAL_URL: ${{ vars.MAVEN_CENTRAL_URL }}
           MAVEN_CENTRAL_TOKEN: ${{ secrets.MAVEN_CENTRAL_TOKEN }}
           PYPI_TOKEN: ${{ secrets.PYPI_TOKEN }}
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
           SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
 
+  # Builds the image for arm64 on such a machine, where the test can also run it.
+  arm64:
+    needs: [settings]
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 60
+    container: *debian
+    environment: release
+    steps:
+      - *checkout
+      - run: config/packages/release --image
+        env:
+          PROJECT_URL: ${{ github.server_url }}/${{ github.repository }}
+          DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
+          BASE_IMAGE: ${{ vars.BASE_IMAGE }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: arm64
+          path: target/release/lockservice-image-*-arm64.tar
+          if-no-files-found: error
+          overwrite: true
+
   release:
-    needs: [test, full, settings]
+    needs: [test, full, settings, arm64]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container: *debian
     environment: release
     permissions:
       contents: write # for the page of the release, and for the tag of the Go module
+      id-token: write # for npm, which trusts this workflow instead of a stored token
+    env:
+      ARM64_DIRECTORY: /tmp/arm64
     steps:
       - *checkout
       - *micromamba
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: arm64
+          path: ${{ env.ARM64_DIRECTORY }}
       - run: config/packages/release "$GITHUB_REF_NAME"
         env: *settings
