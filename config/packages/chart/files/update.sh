@@ -1,5 +1,5 @@
 #!/bin/sh
-# Replaces the outdated pods of the StatefulSet $NAME in $NAMESPACE, and never stops a pod that serves while another is down.
+# Replaces the outdated pods of the StatefulSet $NAME in $NAMESPACE, and never stops a pod that serves while the cell needs it.
 # The image has no tool for JSON, so this searches the API server's replies as text.
 set -u
 trap 'exit 143' TERM
@@ -38,7 +38,7 @@ look() {
             down="$down $pod"
             continue
         fi
-        [ "$hash" = "$revision" ] || outdated="$outdated $pod/$(field uid)"
+        [ "$hash" = "$revision" ] || outdated=" $pod/$(field uid)$outdated"
         if ! printf %s "$reply" | grep -q '"type":"Ready",[^}]*"status":"True"'; then
             down="$down $pod"
             [ "$hash" = "$revision" ] || broken="$broken $pod/$(field uid)"
@@ -51,6 +51,32 @@ evict() {
     reply=$(api "$pods/${1%/*}/eviction" \
         -d "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"${1%/*}\"},\"deleteOptions\":$(only "$1")}")
     if [ "$(field status)" = Success ]; then say "replacing ${1%/*}"; else say "cannot evict ${1%/*} yet: $(field message)"; fi
+}
+# Asks a ready pod whether it may stop, and sets $reason if not. Like the kubelet's probes, this sends no secret and checks no certificate.
+may_stop() {
+    # A smaller cell never has a replica to spare.
+    [ "$replicas" -ge 3 ] || return 0
+    reply=$(curl -s --max-time 120 --connect-timeout 5 --noproxy '*' --insecure -w ' %{http_code}' \
+        "https://$1.$NAME-replicas:$PORT/health/may-stop?replica=${1##*-}")
+    case ${reply##* } in
+        # A pod of an earlier release does not know the question.
+        200 | 401 | 404) return 0 ;;
+        000) reason="it does not answer; a network policy must let this job reach port $PORT" ;;
+        *) reason=$(field reason)$(field detail) ;;
+    esac
+    return 1
+}
+# The pod that has a problem may be the only one that can stop.
+evict_a_spare() {
+    reasons=
+    for each in $outdated; do
+        if may_stop "${each%/*}"; then
+            evict "$each"
+            return
+        fi
+        reasons="$reasons; ${each%/*} must not stop yet: $reason"
+    done
+    say "${reasons#; }"
 }
 
 # The update may be the repair of a cell without a majority, whose budget allows no eviction. This happens only once: a pod that fails
@@ -71,7 +97,7 @@ while true; do
     elif [ "$available" != "$replicas" ]; then
         say 'waiting until all pods have been ready for minReadySeconds'
     elif [ -n "$outdated" ]; then
-        evict "${outdated##* }"
+        evict_a_spare
     else
         say 'all pods are up to date and ready'
         exit 0

@@ -68,6 +68,7 @@ spec:
               {{- .Files.Get "files/update.sh" | nindent 14 }}
           env:
             - {name: NAME, value: {{ $name }}}
+            - {name: PORT, value: {{ (include "lockservice.ports" . | fromYaml).http | quote }}}
             - {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
           resources:
             requests: {cpu: 50m, memory: 64Mi}
