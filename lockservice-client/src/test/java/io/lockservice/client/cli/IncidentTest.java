@@ -155,7 +155,12 @@ class IncidentTest {
         assertEquals(3, status.status());
         assertTrue(status.out().matches("(?s).*yes +none .* ago, .* ago\\n.*"), status::toString);
         assertEquals(
-                2, status.out().lines().filter(line -> line.contains(" no ")).count(), status::toString);
+                2,
+                status.out()
+                        .lines()
+                        .filter(line -> line.matches(".*:\\d+ +no .*"))
+                        .count(),
+                status::toString);
         assertTrue(status.err().contains("Start or reconnect replica"), status::toString);
         assertFalse(status.err().contains("lockctl status"), status::toString);
 
