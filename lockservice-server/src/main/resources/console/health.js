@@ -27,7 +27,7 @@ export function findings(cell, metrics, latest) {
             `It serves again once ${Math.floor(voters.length / 2) + 1} of its ${voters.length} replicas reach each other. Start those `
             + `that are down, or repair the network. If only replica ${asked} is cut off, the others still serve.`);
     } else if (cell.faultTolerance === 0 && voters.length > 2) {
-        add('bad', 'The next failure stops the cell.', 'Solve the problems of the replicas and their links. Ask lockctl may-stop before you stop one.');
+        add('bad', 'The next failure can stop the cell.', 'Solve the problems of the replicas and their links. Ask lockctl may-stop before you stop one.');
     }
     const silent = cell.replicas.filter(each => each.reachable === false).map(each => each.id);
     for (const replica of cell.replicas) {
@@ -44,7 +44,7 @@ export function findings(cell, metrics, latest) {
         // A replica that does not answer at all has its own finding.
         for (const link of (replica.hears ?? []).filter(each => !each.heard && !silent.includes(each.replica))) {
             add('warn', `Replica ${replica.id} does not hear replica ${link.replica}.`,
-                `Check that replica ${link.replica} can connect to the bus port on ${replica.host}.`);
+                `Check that replica ${link.replica} can connect to the bus port of replica ${replica.id} on ${replica.host}.`);
         }
         if (replica.diskLow) {
             add('warn', `The disk of replica ${replica.id} is nearly full.`, `Free some space on ${replica.host}.`);

@@ -54,7 +54,6 @@ export function Replicas({cell, user}) {
             ['Behind', each => count(each.lagSlots), 'number', each => each.lagSlots],
             ['Last heard', lastHeard, 'number'],
             ['Version', each => count(each.version), 'number', each => each.version],
-            ...(cell.replicas.some(each => each.priority > 0) ? [['Priority', each => count(each.priority), 'number', each => each.priority]] : []),
             ['Address', each => html`<a class="name" href=${consoleOf(each)}>${hostAndPort(each.host, each.http)}</a>`, 'address'],
             ...(user.operator ? [['Action', makeLeader, 'action']] : []),
         ]} />
@@ -74,6 +73,7 @@ const Links = ({replicas}) => html`
     <${Table} label="Links" keyOf=${each => each.id} rows=${replicas} columns=${[
         ['Replica', each => html`<b>Replica ${each.id}</b>`],
         ...replicas.map(sender => [`Hears ${sender.id}`, each => heard(each, sender), 'number']),
+        ...(replicas.some(each => each.priority > 0) ? [['Priority', each => count(each.priority), 'number']] : []),
     ]} />`;
 
 /** How many slots of the log a bar shows, at least. */
