@@ -27,6 +27,9 @@ public final class Gateway {
     private static final long FIRST_RETRY_NANOS = 300_000_000;
     private static final long LAST_RETRY_NANOS = 2_000_000_000;
 
+    /** A line may stay busy although the write was lost, so its retry waits at most this many times. */
+    private static final int WAITS_FOR_LINE = 10;
+
     /**
      * A write is sent again at once if this many later writes have arrived since. The cell keeps a limited number of
      * outcomes per replica. For older calls it cannot tell whether they were executed.
@@ -58,6 +61,10 @@ public final class Gateway {
         long dueNanos;
         long retryNanos = FIRST_RETRY_NANOS;
         boolean everSent;
+
+        /** How often the next retry may still wait for a busy line. 0 until the call is sent under its current number. */
+        int waitsLeft;
+
         /** What the leader holds this call back for; null if it has not said so. */
         @Nullable
         String awaited;
@@ -219,6 +226,7 @@ public final class Gateway {
         lastNumber = number;
         call.incarnation = incarnation;
         call.number = number;
+        call.waitsLeft = 0;
         numbered.put(number, call);
         if (call.call.request() instanceof Request.Write) {
             openWrites.put(number, call);
@@ -249,6 +257,7 @@ public final class Gateway {
         call.sentSequence = lastSequence;
         boolean wasSent = call.everSent;
         call.everSent = true;
+        call.waitsLeft = WAITS_FOR_LINE;
         long waitLeftMs = Math.max(0, (call.waitEndNanos - nowNanos) / 1_000_000);
         // No answer to a keep-alive is expected while it waits, and there is one for each session.
         long quietNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
@@ -434,8 +443,9 @@ public final class Gateway {
             if (isOver(call, nowNanos)) {
                 gone(call.callId);
                 host.respond(call.callId, new Reply.Failed(tooLate(call)));
-            } else if (call.large != null && host.isLineBusy(lastLeader)) {
+            } else if (call.large != null && call.waitsLeft > 0 && host.isLineBusy(lastLeader)) {
                 // The write comes back as a proposal, and its answer waits behind that.
+                call.waitsLeft--;
                 scheduleRetry(call, FIRST_RETRY_NANOS, nowNanos);
             } else {
                 call.retryNanos = Math.min(LAST_RETRY_NANOS, call.retryNanos * 2);

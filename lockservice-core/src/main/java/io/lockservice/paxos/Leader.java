@@ -72,6 +72,7 @@ final class Leader {
     private final Followers followers;
     private final TreeMap<Long, OpenSlot> open = new TreeMap<>();
     private final CommandQueue queue;
+    private final long electedNanos;
     private long chosenSlot;
     private long nextSlot;
     private boolean proposing;
@@ -100,6 +101,7 @@ final class Leader {
                 settings.get(PAXOS_BATCH_BYTES),
                 new BatchDelay(settings.get(PAXOS_GATHER_MS)));
         this.chosenSlot = parts.chosenSlot();
+        this.electedNanos = nowNanos;
         this.progressNanos = nowNanos;
         this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);
         this.followers = new Followers(membership, self);
@@ -475,10 +477,13 @@ final class Leader {
 
     /**
      * Whether this leader cannot learn a slot that one of its acceptors reported as chosen. That acceptor may have
-     * restarted and know the slot only as accepted. A new phase 1 will then report it as such.
+     * restarted and know the slot only as accepted. A new phase 1 will then report it as such. Or the line from that acceptor
+     * is slow, and the cell would wait for the whole missing log.
      */
     boolean isStuck(long nowNanos) {
-        return !proposing && nowNanos - progressNanos > settings.get(PAXOS_LEASE_MS) * 1_000_000;
+        return !proposing
+                && nowNanos - (host.lines().isBusy(proposer.mostAdvanced()) ? electedNanos : progressNanos)
+                        > settings.get(PAXOS_LEASE_MS) * 1_000_000;
     }
 
     /** Drops open slots and waiting commands, because this replica no longer leads. */

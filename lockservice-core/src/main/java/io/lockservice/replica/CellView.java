@@ -31,14 +31,11 @@ record CellView(
         IntFunction<Reply.ReplicaHealth> reported) {
     /** The status of the cell, with the counts of {@code state}. */
     Reply.CellState describe(StateMachine state) {
+        List<Reply.ReplicaState> replicas = replicas();
+        List<Reply.ReplicaHealth> health = health();
+        int tolerance = faultTolerance(replicas, health);
         return new Reply.CellState(
-                replicas(),
-                faultTolerance(),
-                state.sessionCount(),
-                state.nodeCount(),
-                state.lockCount(),
-                null,
-                health());
+                replicas, tolerance, state.sessionCount(), state.nodeCount(), state.lockCount(), null, health);
     }
 
     /** The members, ascending by id. */
@@ -47,14 +44,14 @@ record CellView(
     }
 
     /** See {@link Spares#faultTolerance}. {@link Reply.CellState#UNKNOWN_TOLERANCE} if this replica does not lead. */
-    int faultTolerance() {
+    int faultTolerance(List<Reply.ReplicaState> replicas, List<Reply.ReplicaHealth> health) {
         if (leader != self) {
             return Reply.CellState.UNKNOWN_TOLERANCE;
         }
-        List<Reply.ReplicaState> voters = replicas().stream()
+        List<Reply.ReplicaState> voters = replicas.stream()
                 .filter(each -> configuration.isVoter(each.id()))
                 .toList();
-        return new Spares(voters, health()).faultTolerance();
+        return new Spares(voters, health).faultTolerance();
     }
 
     /** The health of the members, ascending by id. */

@@ -25,7 +25,9 @@ public sealed interface Message {
         if (this instanceof Consensus log) {
             return log.message() instanceof PaxosMessage.Accept
                     || log.message() instanceof PaxosMessage.ChosenEntries
-                    || log.message() instanceof PaxosMessage.Promise;
+                    || log.message() instanceof PaxosMessage.Promise
+                    // A proposal that came after this would renew the lease of the leader that has resigned.
+                    || log.message() instanceof PaxosMessage.Resigned;
         }
         boolean isOfCall = this instanceof Forward || this instanceof ForwardAnswer;
         return this instanceof Transferring || (isOfCall && !isOfKeepAlive());

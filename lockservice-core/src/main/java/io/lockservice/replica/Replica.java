@@ -64,6 +64,9 @@ public final class Replica {
      */
     private static final long STALL_NANOS = 250_000_000;
 
+    /** A busy replica checks its deadlines more often than this, but renews {@link #lastSeen} only so often. */
+    private static final long LOOK_EVERY_NANOS = 50_000_000;
+
     /** A follower applies about this many chunks in a step, counted in commands, events and told sessions. */
     private static final int CHUNKS_IN_A_STEP = 10;
 
@@ -108,11 +111,13 @@ public final class Replica {
     private long proposedWallMs;
 
     /**
-     * The cell as of the last check of the deadlines. {@link #status} is called after every step, which is too often to describe
+     * The cell as of a recent check of the deadlines. {@link #status} is called after every step, which is too often to describe
      * the cell again each time.
      */
     private Reply.CellState lastSeen;
 
+    private long seenNanos;
+    private int seenLeader;
     private ReplicaStatus.Locks lastLocks = ReplicaStatus.Locks.NONE;
 
     /** The events of the current step. */
@@ -190,6 +195,7 @@ public final class Replica {
         paxos.start(nowNanos);
         identity.loaded();
         lastSeen = describeCell();
+        seenNanos = nowNanos;
         isRecovered = true;
     }
 
@@ -292,7 +298,8 @@ public final class Replica {
     }
 
     private void checkDeadlines() {
-        // This comes first, because a heartbeat beside the resignation could renew the lease that keeps the successor out.
+        // This comes first, because a heartbeat beside the resignation could renew the lease that keeps the successor
+        // out.
         preferred.tick(lastSeen, nowNanos);
         paxos.tick(nowNanos);
         term.tick();
@@ -306,7 +313,11 @@ public final class Replica {
         heaps.tick(nowNanos);
         gateway.follow(state.incarnationOf(settings.replicaId()));
         reportToPeers();
-        lastSeen = describeCell();
+        if (nowNanos - seenNanos >= LOOK_EVERY_NANOS || leadership.leader() != seenLeader) {
+            lastSeen = describeCell();
+            seenNanos = nowNanos;
+            seenLeader = leadership.leader();
+        }
         lastLocks = elapsed.locks(state);
         if (paxos.isRemoved()) {
             outbox.add(new Effect.StopReplica("this replica was removed from the cell", false));
@@ -316,7 +327,13 @@ public final class Replica {
     private void reportToPeers() {
         boolean canWrite = rooms.own() != DiskSpace.NONE
                 && outbox.unsyncedNanos() < settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
-        links.tick(configuration().ids(), new PeerReport.Condition(canWrite, isStopping, term.isServing()));
+        links.tick(configuration(), new PeerReport.Condition(canWrite, isStopping, isServing()));
+    }
+
+    /** A leader that is cut off keeps its role for two leases, which may be long. */
+    private boolean isServing() {
+        long believedMs = Math.max(Links.BELIEVED_MS, Leadership.silentAfterMs(settings.values()));
+        return term.isServing() && leadership.ledAt(nowNanos - believedMs * 1_000_000);
     }
 
     /**
@@ -522,7 +539,7 @@ public final class Replica {
      */
     private String obstacle() {
         int leader = leadership.leader();
-        if (leader == 0 || (leader == settings.replicaId() && !term.isServing())) {
+        if (leader == 0 || (leader == settings.replicaId() && !isServing())) {
             String unfounded = bootstrap.obstacle();
             return unfounded.isEmpty()
                     ? "no leader is known; the cell has none, or this replica is cut off from it"

@@ -16,7 +16,7 @@ import java.util.List;
  * @param appliedSlot the last slot that it has applied
  * @param revision of its state
  * @param epoch of its state
- * @param cell the cell as this replica last looked at it, at most an eighth of a second ago
+ * @param cell the cell as this replica last looked at it, at most a quarter of a second ago
  * @param duties what it does as the leader
  * @param heap the size of the state on its heap
  * @param disk how much space its disk has

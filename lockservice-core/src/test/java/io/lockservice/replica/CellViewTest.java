@@ -46,13 +46,16 @@ final class CellViewTest {
                 id -> new Reply.ReplicaHealth(id, "", 0, List.of()));
     }
 
+    private static int tolerance(CellView view) {
+        return view.faultTolerance(view.replicas(), view.health());
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "3, 1", "4, 1", "5, 2", "7, 3"})
     void ifAllAnswerAMinorityMayFail(int voters, int tolerance) {
-        assertEquals(tolerance, seen(voters, voters, SELF).faultTolerance());
+        assertEquals(tolerance, tolerance(seen(voters, voters, SELF)));
         assertEquals(
-                seen(voters, voters, SELF).configuration().faultTolerance(),
-                seen(voters, voters, SELF).faultTolerance());
+                seen(voters, voters, SELF).configuration().faultTolerance(), tolerance(seen(voters, voters, SELF)));
     }
 
     @ParameterizedTest
@@ -61,22 +64,22 @@ final class CellViewTest {
         for (int id = voters; id > voters - silent; id--) {
             peers.put(id, SILENT);
         }
-        assertEquals(tolerance, seen(voters, voters, SELF).faultTolerance());
+        assertEquals(tolerance, tolerance(seen(voters, voters, SELF)));
     }
 
     @Test
     void aVoterThatNeverSaidAnythingDoesNotCount() {
         peers.put(2, NEVER_HEARD);
-        assertEquals(0, seen(3, 3, SELF).faultTolerance());
+        assertEquals(0, tolerance(seen(3, 3, SELF)));
         peers.put(2, new PeerView(true, 0, 20, true));
-        assertEquals(1, seen(3, 3, SELF).faultTolerance(), "an empty log is as good as any");
+        assertEquals(1, tolerance(seen(3, 3, SELF)), "an empty log is as good as any");
     }
 
     @Test
     void aVoterThatAnswersButCannotWriteDoesNotCount() {
         peers.put(2, new PeerView(true, 60, 7, false));
         rooms.put(3, DiskSpace.NONE);
-        assertEquals(0, seen(5, 5, SELF).faultTolerance());
+        assertEquals(0, tolerance(seen(5, 5, SELF)));
         assertEquals(
                 List.of("", "is behind with the log", "has a full disk", "", ""),
                 seen(5, 5, SELF).health().stream()
@@ -86,13 +89,13 @@ final class CellViewTest {
 
     @Test
     void learnersDoNotChangeTheFaultTolerance() {
-        assertEquals(1, seen(3, 5, SELF).faultTolerance());
+        assertEquals(1, tolerance(seen(3, 5, SELF)));
         peers.put(4, SILENT);
         peers.put(5, NEVER_HEARD);
-        assertEquals(1, seen(3, 5, SELF).faultTolerance());
+        assertEquals(1, tolerance(seen(3, 5, SELF)));
         peers.put(2, SILENT);
         peers.remove(4);
-        assertEquals(0, seen(3, 5, SELF).faultTolerance(), "a learner is no voter's substitute");
+        assertEquals(0, tolerance(seen(3, 5, SELF)), "a learner is no voter's substitute");
     }
 
     @Test
@@ -104,13 +107,13 @@ final class CellViewTest {
                 new Member(4, 0, true, "four", 4, 4)));
         peers.put(4, SILENT);
         CellView seen = seen(others, SELF);
-        assertEquals(0, seen.faultTolerance());
+        assertEquals(0, tolerance(seen));
     }
 
     @Test
     void onlyTheLeaderKnowsHowManyMayFail() {
-        assertEquals(Reply.CellState.UNKNOWN_TOLERANCE, seen(3, 3, 2).faultTolerance());
-        assertEquals(Reply.CellState.UNKNOWN_TOLERANCE, seen(3, 3, 0).faultTolerance());
+        assertEquals(Reply.CellState.UNKNOWN_TOLERANCE, tolerance(seen(3, 3, 2)));
+        assertEquals(Reply.CellState.UNKNOWN_TOLERANCE, tolerance(seen(3, 3, 0)));
     }
 
     @Test

@@ -55,7 +55,8 @@ class RestTest {
             long most = (replica == leader ? 3 : 2) * heartbeats + 40;
             assertTrue(steps <= most, "replica " + replica.id() + " took " + steps + " steps in ten seconds");
         }
-        assertTrue(sent.size() <= 4 * heartbeats + 80, sent.size() + " messages in ten seconds");
+        long reports = 6 * 10;
+        assertTrue(sent.size() <= 4 * heartbeats + reports + 80, sent.size() + " messages in ten seconds");
     }
 
     @ParameterizedTest

@@ -31,6 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -129,6 +130,16 @@ final class SlowLineTest {
         assertOnce(2 * TOTAL_BYTES);
     }
 
+    @Test
+    void aReplicaThatLacksMuchDoesNotKeepTheCellWaitingAsItsLeader() {
+        narrow(2, 2);
+        fill(250_000);
+        cluster.run(500);
+        cluster.ask(1, ClientCall.of(new Request.MoveLeader(FAR)));
+        cluster.crash(1);
+        assertInstanceOf(Reply.Written.class, cluster.ask(2, write(0, 1)).reply());
+    }
+
     private void callForEachFile(int mbit, int fileBytes, int through, IntFunction<ClientCall> call) {
         for (int file = 0; file < TOTAL_BYTES / fileBytes; file++) {
             AtomicReference<@Nullable Answer> answer = cluster.call(through, call.apply(file), 60_000);
@@ -181,6 +192,6 @@ final class SlowLineTest {
         // Copies may still be waiting.
         cluster.run(10_000);
         long carried = cluster.network().carriedBytes();
-        assertTrue(carried >= bytes && carried <= bytes * 1.1 + repeatedBytes, carried + " bytes on the line");
+        assertTrue(carried >= bytes && carried <= bytes * 1.25 + repeatedBytes, carried + " bytes on the line");
     }
 }

@@ -30,6 +30,7 @@ import io.lockservice.sim.invariant.VersionKept;
 import io.lockservice.sim.invariant.Violation;
 import io.lockservice.sim.linearizability.Linearizability;
 import io.lockservice.sim.linearizability.Undecided;
+import io.lockservice.wire.Version;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -387,6 +388,14 @@ public final class Simulation {
 
     /** Checks what the cell says beside faults that last, and that a replica with the highest priority leads in the end. */
     private void checkHealth() {
+        for (Host host : cluster.members()) {
+            // Some runs end before their upgrade has begun.
+            if (host.version() != Version.CURRENT) {
+                host.install(Version.CURRENT);
+                host.start();
+            }
+        }
+        serveAgain();
         SplittableRandom random = new SplittableRandom(~seed);
         for (int round = 0; round < 3; round++) {
             new TrueHealth(cluster, plan.conditions().syncNanos(), random, marks).check();

@@ -10,7 +10,6 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Spares;
-import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Conditions;
 import io.lockservice.sim.cluster.Host;
@@ -38,7 +37,6 @@ final class TrueHealth {
     private final Marks marks;
     private final long syncNanos;
     private final List<Host> members;
-    private int written;
 
     TrueHealth(Cluster cluster, long syncNanos, SplittableRandom random, Marks marks) {
         this.cluster = cluster;
@@ -82,18 +80,19 @@ final class TrueHealth {
         }
     }
 
-    /** A call may meet a change of leader, so it only must work at a replica that stays ready under the same leader. */
+    /** A leader with a stalled disk may resign during the call. Then the replica must at least have ceased to be ready. */
     private void checkReadiness() {
         for (Host host : members) {
             if (!host.isRunning()) {
                 continue;
             }
-            ReplicaStatus before = cluster.status(host.id());
-            marks.hit(before.ready() ? "ready beside faults" : "not ready beside faults");
-            if (before.ready()) {
+            boolean isReady = cluster.status(host.id()).ready();
+            marks.hit(isReady ? "ready beside faults" : "not ready beside faults");
+            if (isReady) {
                 Answer answer = cluster.ask(host.id(), ClientCall.of(new Request.GetCell()));
                 Violation.unless(
-                        answer.reply() instanceof Reply.CellState,
+                        answer.reply() instanceof Reply.CellState
+                                || !cluster.status(host.id()).ready(),
                         TrueHealth.class,
                         "replica %d is ready, but a call through it gets %s",
                         host.id(),
@@ -149,9 +148,10 @@ final class TrueHealth {
 
     private AtomicReference<@Nullable Answer> write(Host through) {
         Name name = Name.root(Conditions.CELL).child("healed" + through.id());
-        Content content = new Content(new byte[] {(byte) written++});
         return cluster.call(
-                through.id(), ClientCall.of(new Request.WriteFile(name, content, Condition.NONE, false, false)), 1_000);
+                through.id(),
+                ClientCall.of(new Request.WriteFile(name, Content.EMPTY, Condition.NONE, false, false)),
+                1_000);
     }
 
     private Host any(List<Host> hosts) {

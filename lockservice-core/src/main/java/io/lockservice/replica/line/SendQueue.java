@@ -41,6 +41,12 @@ public final class SendQueue {
     /** A large message may need this long from leaving the queue until the peer has replied. */
     private static final long UNDER_WAY_MS = 1_000;
 
+    /** A line of 1 Mbit/s carries this much of a call there and back in a millisecond. */
+    private static final long CALL_BYTES_PER_MS = 60;
+
+    /** Large calls go first after they were left out of this many envelopes, because the log may fill the line for good. */
+    private static final int MOST_PASSED_OVER = 3;
+
     private static final byte[] BACKLOG = encode(new Message.Backlog(true));
     private static final byte[] NO_BACKLOG = encode(new Message.Backlog(false));
 
@@ -65,14 +71,15 @@ public final class SendQueue {
     private final int leastBytes;
     private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
 
-    /** When large messages have left, by subject, oldest first. */
-    private final Map<Object, Long> leftMs = new LinkedHashMap<>();
+    /** Until when the large messages that have left count as under way, by subject, in the order of leaving. */
+    private final Map<Object, Long> underWayUntilMs = new LinkedHashMap<>();
 
     private long bytes;
     private long bulkBytes;
     private long urgentBytes;
     private boolean peerJoinsPieces;
     private boolean saidBacklog;
+    private int passedOver;
     private long recentBytes;
     private long recentMs;
 
@@ -107,8 +114,8 @@ public final class SendQueue {
     }
 
     private boolean isUnderWay(Object subject, @Nullable Waiting before, long nowMs) {
-        Long left = leftMs.get(subject);
-        return (before != null && before.sentBytes > 0) || (left != null && nowMs - left < UNDER_WAY_MS);
+        Long untilMs = underWayUntilMs.get(subject);
+        return (before != null && before.sentBytes > 0) || (untilMs != null && nowMs < untilMs);
     }
 
     private void count(Lane lane, long change) {
@@ -143,11 +150,14 @@ public final class SendQueue {
         long takenBytes = 0;
         if (bytes > mostBytes) {
             takenBytes = take(Lane.URGENT, mostBytes, taken, takenBytes, nowMs);
-            takenBytes = take(Lane.BULK, mostBytes, taken, takenBytes, nowMs);
+            boolean areCallsFirst = passedOver >= MOST_PASSED_OVER;
+            passedOver = areCallsFirst || bytes == bulkBytes + urgentBytes ? 0 : passedOver + 1;
+            takenBytes = take(areCallsFirst ? Lane.LARGE_CALLS : Lane.BULK, mostBytes, taken, takenBytes, nowMs);
+            takenBytes = take(areCallsFirst ? Lane.BULK : Lane.LARGE_CALLS, mostBytes, taken, takenBytes, nowMs);
+        } else {
+            takenBytes = take(null, mostBytes, taken, takenBytes, nowMs);
         }
-        // A piece of a large call would always find room, and take it from the log.
-        boolean isLogWaiting = bulkBytes > 0 && !taken.isEmpty();
-        recentBytes += isLogWaiting ? takenBytes : take(null, mostBytes, taken, takenBytes, nowMs);
+        recentBytes += takenBytes;
         boolean hasBacklog = peerJoinsPieces && bulkBytes > 0;
         if (hasBacklog) {
             taken.add(0, BACKLOG);
@@ -171,7 +181,9 @@ public final class SendQueue {
                     || (peerJoinsPieces && next.lane != Lane.URGENT && next.message.length > 2 * mostBytes);
             long roomBytes = mostBytes - takenBytes;
             int length = isCut ? (int) Math.min(next.leftBytes(), roomBytes) : next.message.length;
-            if (isCut ? length <= 0 : length > roomBytes && !taken.isEmpty()) {
+            // A large message shares its envelope with a few small ones, or steady heartbeats could keep it waiting.
+            boolean isFirst = takenBytes == before && roomBytes > mostBytes / 2;
+            if (isCut ? length <= 0 : length > roomBytes && !isFirst) {
                 break;
             }
             taken.add(isCut ? piece(next, length) : next.message);
@@ -205,13 +217,18 @@ public final class SendQueue {
     }
 
     private void noteLeft(Object subject, Waiting sent, long nowMs) {
-        if (sent.message.length > Lane.SMALL_BYTES) {
-            leftMs.values().removeIf(left -> nowMs - left >= UNDER_WAY_MS);
-            // A busy follower drops proposals, and needs their copies soon. So these are only dropped on a slow line.
-            if (subject != sent && (sent.lane == Lane.LARGE_CALLS || nowMs - sent.sinceMs >= SLOW_MS)) {
-                leftMs.put(subject, nowMs);
-            }
+        if (sent.message.length <= Lane.SMALL_BYTES || subject == sent) {
+            return;
         }
+        for (Iterator<Long> oldest = underWayUntilMs.values().iterator();
+                oldest.hasNext() && oldest.next() <= nowMs; ) {
+            oldest.remove();
+        }
+        // A busy follower drops proposals, and needs their copies soon. So these are only dropped on a slow line.
+        long callMs = sent.lane == Lane.LARGE_CALLS ? sent.message.length / CALL_BYTES_PER_MS : 0;
+        long underWayMs = nowMs - sent.sinceMs >= SLOW_MS ? UNDER_WAY_MS : Math.min(callMs, UNDER_WAY_MS);
+        underWayUntilMs.remove(subject);
+        underWayUntilMs.put(subject, nowMs + underWayMs);
     }
 
     /** Drops all messages, and forgets those that have left, because the connection is lost. Returns the number of dropped ones. */
@@ -219,7 +236,7 @@ public final class SendQueue {
         int dropped = waiting.size();
         waiting.values().forEach(each -> count(each.lane, -each.leftBytes()));
         waiting.clear();
-        leftMs.clear();
+        underWayUntilMs.clear();
         return dropped;
     }
 }

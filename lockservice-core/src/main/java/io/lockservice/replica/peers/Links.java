@@ -1,12 +1,12 @@
 package io.lockservice.replica.peers;
 
 import io.lockservice.api.Reply;
+import io.lockservice.log.Configuration;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Lines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public final class Links implements Lines {
     private static final long TELL_EVERY_MS = 1_000;
 
     /** How long a message shows that its link works. One report may be lost. */
-    private static final long BELIEVED_MS = 3_000;
+    public static final long BELIEVED_MS = 3_000;
 
     /** How long a busy line may be silent, and how much longer a reply may take on it. */
     private static final long BUSY_MS = 1_000;
@@ -44,6 +44,9 @@ public final class Links implements Lines {
 
         /** Whether the peer has not got the echo that it needs. */
         boolean isOwedEcho;
+
+        /** Whether the last reports have said that this replica hears the peer. */
+        boolean isToldHeard;
     }
 
     private final int self;
@@ -54,7 +57,6 @@ public final class Links implements Lines {
     private final long startNanos;
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private PeerReport.Condition condition = new PeerReport.Condition(true, false, false);
-    private Set<Integer> toldHeard = Set.of();
     private long toldMs = NEVER_MS;
     private long nowMs;
 
@@ -110,26 +112,35 @@ public final class Links implements Lines {
         }
     }
 
-    /** Sends the reports that are due to the {@code members}. */
-    public void tick(List<Integer> members, PeerReport.Condition now) {
-        Map<Integer, Integer> heard = roundTripsMs();
-        boolean isDue = nowMs - toldMs >= TELL_EVERY_MS
-                || !now.equals(condition)
-                || !heard.keySet().equals(toldHeard);
-        condition = now;
-        toldHeard = heard.keySet();
-        toldMs = isDue ? nowMs : toldMs;
-        for (int id : members) {
-            if (id != self && (isDue || peer(id).isOwedEcho) && reports(id)) {
-                tell(id, heard);
-            }
+    /** Sends the reports that are due to the members of {@code cell}. */
+    public void tick(Configuration cell, PeerReport.Condition now) {
+        boolean isDue = nowMs - toldMs >= TELL_EVERY_MS || !now.equals(condition);
+        boolean owesEcho = false;
+        for (Peer peer : peers.values()) {
+            isDue |= peer.isToldHeard != isHeard(peer);
+            peer.isToldHeard = isHeard(peer);
+            owesEcho |= peer.isOwedEcho;
         }
+        condition = now;
+        toldMs = isDue ? nowMs : toldMs;
+        if (isDue || owesEcho) {
+            Map<Integer, Integer> heard = roundTripsMs();
+            for (int id : cell.ids()) {
+                if (id != self && (isDue || peer(id).isOwedEcho) && reports(id)) {
+                    tell(id, heard);
+                }
+            }
+            peers.values().forEach(peer -> peer.isOwedEcho = false);
+        }
+    }
+
+    private boolean isHeard(Peer peer) {
+        return nowMs - peer.heardMs < BELIEVED_MS;
     }
 
     private void tell(int id, Map<Integer, Integer> heard) {
         Peer peer = peer(id);
         PeerReport last = peer.report;
-        peer.isOwedEcho = false;
         long echoMs = last == null ? -1 : last.sentMs();
         long heldMs = last == null ? 0 : nowMs - peer.reportedMs;
         long echoed = last == null ? 0 : last.process();
@@ -139,7 +150,7 @@ public final class Links implements Lines {
     private Map<Integer, Integer> roundTripsMs() {
         Map<Integer, Integer> heard = new TreeMap<>();
         peers.forEach((id, peer) -> {
-            if (nowMs - peer.heardMs < BELIEVED_MS && reports(id)) {
+            if (isHeard(peer) && reports(id)) {
                 heard.put(id, answers(peer) ? peer.roundTripMs : -1);
             }
         });
@@ -170,7 +181,9 @@ public final class Links implements Lines {
             return "replica " + leader
                     + " leads, but does not hear this replica; check that this one can connect to its bus port";
         }
-        return report.condition().isServing() ? "" : "replica " + leader + " was elected, but does not serve yet";
+        return report.condition().isServing()
+                ? ""
+                : "replica " + leader + " was elected, but does not serve, or has lost its majority";
     }
 
     /** What {@code id} says of itself and of its links to the {@code members}. */

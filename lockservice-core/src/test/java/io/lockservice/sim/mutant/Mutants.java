@@ -589,6 +589,29 @@ final class Mutants {
                     "all.indexOf(past) > rule.versions()",
                     "all.indexOf(past) >= rule.versions()"));
 
+    /** Untrue answers about health, which only the runs over sites check. */
+    static final List<Mutant> OF_HEALTH = List.of(
+            new Mutant(
+                    "a replica that its leader does not hear is ready",
+                    "replica/Replica",
+                    "links.obstacleAt(leader)",
+                    "\"\""),
+            new Mutant(
+                    "a replica that answers but cannot write counts as a spare",
+                    "replica/Spares",
+                    "id != without && problemOf(id, lowDisksCount).isEmpty()",
+                    "id != without && !problemOf(id, lowDisksCount).equals(CellView.SILENT)"),
+            new Mutant(
+                    "followers that do not hear each other count as spares",
+                    "replica/Spares",
+                    "link.from() == other && !link.isHeard()",
+                    "false"),
+            new Mutant(
+                    "the leader ignores a higher priority",
+                    "replica/Replica",
+                    "preferred.tick(lastSeen, nowNanos);",
+                    ""));
+
     /** For lives in which states are tampered with. */
     static final List<Mutant> OF_DIVERGENCE = List.of(
             new Mutant(

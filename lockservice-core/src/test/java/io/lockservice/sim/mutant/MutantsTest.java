@@ -35,6 +35,15 @@ class MutantsTest {
     }
 
     @Test
+    void everyUntrueAnswerAboutHealthIsNoticed() {
+        List<Long> seeds = LongStream.rangeClosed(1, SEEDS)
+                .map(Simulation::siteSeed)
+                .boxed()
+                .toList();
+        everyoneIsNoticed(Mutants.OF_HEALTH, SeedRunner.class, seeds);
+    }
+
+    @Test
     void everyFaultInComparingStatesIsNoticed() {
         everyoneIsNoticed(Mutants.OF_DIVERGENCE, DivergenceRunner.class, List.of());
     }
@@ -44,7 +53,6 @@ class MutantsTest {
         List<Long> seeds = new ArrayList<>(seedsBefore);
         LongStream.rangeClosed(1, SEEDS).map(Simulation::seed).forEach(seeds::add);
         LongStream.rangeClosed(1, SEEDS / 8).map(Simulation::skippingSeed).forEach(seeds::add);
-        LongStream.rangeClosed(1, SEEDS / 8).map(Simulation::siteSeed).forEach(seeds::add);
         List<String> unnoticed = mutants.parallelStream()
                 .filter(mutant -> mutant.name().contains(wanted))
                 .filter(mutant -> !isNoticed(mutant, runner, seeds))

@@ -1,0 +1,4 @@
+@NullMarked
+package io.lockservice.replica.line;
+
+import org.jspecify.annotations.NullMarked;
