@@ -175,7 +175,7 @@ final class SlowLineTest {
     /** Runs for at most twice the time that the line needs, and some seconds for round trips. */
     private void follow(int mbit, BooleanSupplier isDone) {
         boolean hadLeader = false;
-        for (long leftMs = 5_000 + 2L * TOTAL_BYTES / (mbit * 125); !isDone.getAsBoolean(); leftMs -= 10) {
+        for (long leftMs = 5_000 + 2L * TOTAL_BYTES / (mbit * 125L); !isDone.getAsBoolean(); leftMs -= 10) {
             assertTrue(leftMs > 0, "the line is not used well");
             cluster.run(10);
             int leader = cluster.status(FAR).leader();

@@ -371,6 +371,9 @@ public final class Simulation {
     private void converge() {
         boolean fetching = cluster.hosts().stream()
                 .anyMatch(host -> host.disk().checkpoints().isFetching());
+        // A replica votes again when it lacks up to 1,000 slots, and a chunk may hold only one.
+        fetching |= cluster.status(cluster.awaitLeader()).cell().replicas().stream()
+                .anyMatch(replica -> replica.lagSlots() > 100);
         await(fetching ? FETCH_WITHIN_MS : CONVERGE_WITHIN_MS, "replicas do not converge", () -> {
             int one = cluster.members().get(0).id();
             ReplicaStatus first = cluster.status(one);

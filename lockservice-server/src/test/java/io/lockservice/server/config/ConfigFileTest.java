@@ -231,8 +231,8 @@ class ConfigFileTest {
         CellConfig config = read(file.formatted(100));
         assertEquals(100, config.replicaSettings(1, false, 1, 1, 1).priority());
         assertEquals(0, config.replicaSettings(2, false, 1, 1, 1).priority());
-        String refusal = assertThrows(ConfigException.class, () -> read(file.formatted(101)))
-                .getMessage();
+        String refusal = String.valueOf(assertThrows(ConfigException.class, () -> read(file.formatted(101)))
+                .getMessage());
         assertTrue(refusal.contains("replicas[0].priority") && refusal.contains("from 0 to 100"), refusal);
     }
 
