@@ -11,7 +11,6 @@ from dataclasses import dataclass, fields
 from typing import Any, overload
 from urllib.parse import quote, urlencode
 
-from ._call import Timing
 from ._cell import Cell, path_of
 from ._changes import changes
 from ._election import campaign, campaign_async
