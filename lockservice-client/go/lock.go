@@ -3,6 +3,7 @@ package lockservice
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 )
@@ -95,6 +96,7 @@ func (c *Client) acquire(ctx context.Context, name string, options []LockOption,
 	}
 	var s *Session
 	var lock *Lock
+	var refusal *Error
 	for failures, hasReached := 0, how == campaigns; ; failures++ {
 		if s == nil {
 			s, err = c.open(ctx, c.cell.options.Name)
@@ -110,8 +112,14 @@ func (c *Client) acquire(ctx context.Context, name string, options []LockOption,
 			s.abandon()
 			s = nil
 		}
-		if !goesOn {
+		if !goesOn && refusal != nil && ctx.Err() != nil {
+			// The end of the context alone would hide why the wait was in vain.
+			return nil, fmt.Errorf("%w; the cell had refused: %s", withoutEffect(err), refusal.Error())
+		} else if !goesOn {
 			return nil, withoutEffect(err)
+		}
+		if !errors.As(err, &refusal) || refusal.Problem == nil {
+			refusal = nil
 		}
 		if c.ctx.Err() == nil {
 			c.cell.options.Logf("lockservice: still waiting for %s: %v", name, err)

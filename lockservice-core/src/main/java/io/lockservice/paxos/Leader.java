@@ -497,6 +497,11 @@ final class Leader {
         return followers.successor();
     }
 
+    /** Whether the oldest open slot lacks the vote of the {@link #successor}. That replica is then no faster than this one. */
+    boolean waitsForSuccessor() {
+        return !open.isEmpty() && !open.firstEntry().getValue().votes.contains(successor());
+    }
+
     /** Whether {@code replica} is a voter that responds and has nearly the whole log. */
     boolean canLead(int replica) {
         return followers.canLead(replica, chosenSlot);

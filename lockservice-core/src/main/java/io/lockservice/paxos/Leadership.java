@@ -157,7 +157,8 @@ public final class Leadership {
                 resign(leader.successor(), nowNanos);
             } else if (leader.isCutOff(nowNanos)) {
                 giveUp(nowNanos);
-            } else if ((isDiskBehind() || isDiskSlow(nowNanos)) && leader.successor() != 0) {
+            } else if ((isDiskBehind() || (isDiskSlow(nowNanos) && !leader.waitsForSuccessor()))
+                    && leader.successor() != 0) {
                 resign(leader.successor(), nowNanos);
             } else {
                 leader.tick(nowNanos);

@@ -541,9 +541,10 @@ public final class Replica {
         int leader = leadership.leader();
         if (leader == 0 || (leader == settings.replicaId() && !isServing())) {
             String unfounded = bootstrap.obstacle();
-            return unfounded.isEmpty()
+            String leaderless = leader == 0
                     ? "no leader is known; the cell has none, or this replica is cut off from it"
-                    : unfounded;
+                    : "this replica was elected, but waits for a majority; check the others' links and disks";
+            return unfounded.isEmpty() ? leaderless : unfounded;
         }
         if (!paxos.isCaughtUp()) {
             return "this replica is catching up with what the others have decided; wait until it has";

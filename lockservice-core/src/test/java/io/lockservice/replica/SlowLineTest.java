@@ -140,6 +140,21 @@ final class SlowLineTest {
         assertInstanceOf(Reply.Written.class, cluster.ask(2, write(0, 1)).reply());
     }
 
+    @Test
+    void aLeaderStaysIfItsDiskIsSlowButStillFasterThanTheLine() {
+        cluster.crash(2);
+        narrow(4, 2);
+        cluster.run(5_000);
+        cluster.host(1).disk().speed(2_000 * MS);
+        AtomicReference<@Nullable Answer> answer = cluster.call(1, write(0, 2_000_000), 60_000);
+        long epoch = cluster.status(1).epoch();
+        cluster.run(100);
+        cluster.host(1).disk().speed(MS);
+        follow(4, () -> answer.get() != null);
+        assertEquals(epoch, cluster.status(1).epoch());
+        assertOnce(2_000_000);
+    }
+
     private void callForEachFile(int mbit, int fileBytes, int through, IntFunction<ClientCall> call) {
         for (int file = 0; file < TOTAL_BYTES / fileBytes; file++) {
             AtomicReference<@Nullable Answer> answer = cluster.call(through, call.apply(file), 60_000);
