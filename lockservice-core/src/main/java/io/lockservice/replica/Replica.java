@@ -423,8 +423,8 @@ public final class Replica {
             calls.received(from, ofCalls);
         } else if (message instanceof Message.StateDigest digest) {
             digests.received(from, digest);
-        } else if (!(message instanceof Message.OfChecks)) {
-            // The server around the replica answers the messages about checks.
+        } else if (!(message instanceof Message.OfChecks || message instanceof Message.Piece)) {
+            // The server around the replica answers the messages about checks, and joins the pieces.
             throw new InvariantViolation(Check.noCaseFor(message));
         }
     }

@@ -253,7 +253,13 @@ public final class RandomValues {
                                 small(),
                                 text(),
                                 list(() -> new Reply.MemberVersion(small(), small(), text())),
-                                random.nextBoolean()))));
+                                random.nextBoolean()),
+                        maybe(() -> list(this::health)))));
+    }
+
+    private Reply.ReplicaHealth health() {
+        return new Reply.ReplicaHealth(
+                small(), text(), small(), list(() -> new Reply.Link(small(), random.nextBoolean(), small() - 1)));
     }
 
     private HistoryRule historyRule() {

@@ -80,6 +80,8 @@ final class AnyValue {
             return any(List.of(0, 1, 2, 3, 4, 300, Integer.MAX_VALUE));
         } else if (type == boolean.class) {
             return random.nextBoolean();
+        } else if (type == byte[].class) {
+            return bytes();
         } else if (type == Name.class) {
             return any(List.of(Name.root("paris"), new Name("/ls/paris/a"), new Name("/ls/paris/a/b c/é")));
         } else if (type == Content.class) {
