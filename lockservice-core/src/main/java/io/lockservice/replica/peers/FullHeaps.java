@@ -100,6 +100,10 @@ public final class FullHeaps {
     /** Does what is due at {@code nowNanos}. */
     public void tick(long nowNanos) {
         toldNanos.values().removeIf(nanos -> nowNanos - nanos >= BELIEVED_NANOS);
+        if (leadership.leader() != 0 && leadership.leader() != self) {
+            // Peers tell only the leader of a larger heap, so these limits would be out of date in the next term.
+            limits.clear();
+        }
         findSmallest();
         tellLimit(nowNanos);
         // Require some free space first. Otherwise writes would be refused and accepted in turn.

@@ -598,12 +598,12 @@ final class Mutants {
                     "\"\""),
             new Mutant(
                     "a replica that answers but cannot write counts as a spare",
-                    "replica/Spares",
+                    "api/Spares",
                     "id != without && problemOf(id, lowDisksCount).isEmpty()",
-                    "id != without && !problemOf(id, lowDisksCount).equals(CellView.SILENT)"),
+                    "id != without && !problemOf(id, lowDisksCount).equals(SILENT)"),
             new Mutant(
                     "followers that do not hear each other count as spares",
-                    "replica/Spares",
+                    "api/Spares",
                     "link.from() == other && !link.isHeard()",
                     "false"),
             new Mutant(
