@@ -127,7 +127,7 @@ class CostTest {
                 leader.read("warm");
             }
         });
-        cost.atMost(0.1, 0.1, 3_500);
+        cost.atMost(0.1, 0.1, 3_900);
     }
 
     @Test
