@@ -323,7 +323,7 @@ public final class Learner {
                 : Long.MAX_VALUE;
     }
 
-    /** Asks another peer if the last one did not answer, and journals the end of the chosen prefix from time to time. */
+    /** Asks again if a reply is late, usually another peer, and journals the end of the chosen prefix from time to time. */
     void tick(long nowNanos) {
         if (missingSlots() == 0) {
             early.clear();
@@ -333,8 +333,11 @@ public final class Learner {
                 || (!membership.isVoter() && nowNanos - askedNanos >= LEARNERS_ASK_EVERY_NANOS);
         boolean isLate = waiting && !hasLeftWork() && !isProposalOnItsWay() && nowNanos - askedNanos >= replyNanos();
         if (isLate && !host.isFetchingCheckpoint() && !sources().isEmpty()) {
-            source = host.lines().isBusy(source) ? source : peerAfter(source);
-            ask(nowNanos);
+            if (host.lines().isBusy(source)) {
+                ask(nowNanos);
+            } else {
+                askAnother(nowNanos);
+            }
         }
         if (nowNanos - recordedNanos >= RECORD_EVERY_NANOS) {
             recordedNanos = nowNanos;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  */
 final class PreferredLeader {
     /** A replica must have been fit for this many leases. */
-    static final int STEADY_LEASES = 30;
+    private static final int STEADY_LEASES = 30;
 
     /** Each recent hand-over doubles that time, because the preferred replica may keep failing. */
     private static final int MOST_DOUBLINGS = 6;

@@ -4,7 +4,8 @@ import io.lockservice.replica.Message;
 
 /**
  * The priority of a message. Each lane overtakes those before it. So no lease and no session expires because other messages are
- * waiting for the peer, and the log does not wait for the clients that read large files.
+ * waiting for the peer, and the log does not wait for the clients that read large files. {@link SendQueue} still gives large
+ * calls a share of a full line.
  */
 public enum Lane {
     /** Calls and answers that are large. */
