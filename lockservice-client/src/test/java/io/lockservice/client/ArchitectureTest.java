@@ -84,6 +84,7 @@ class ArchitectureTest {
                     "io.lockservice",
                     "io.lockservice.spi",
                     "io.lockservice.credentials..",
+                    "io.lockservice.tolerance",
                     "io.lockservice.api..",
                     "io.lockservice.text..",
                     "io.lockservice.client..");

@@ -25,6 +25,10 @@ final class Election {
     private final Set<Integer> willing = new TreeSet<>();
     private long dueNanos;
     private long probeId;
+
+    /** The first probe since this replica last heard a leader or a candidate. */
+    private long firstProbeId;
+
     private boolean probing;
     private ProposalNumber highest = ProposalNumber.NONE;
 
@@ -71,6 +75,7 @@ final class Election {
 
     /** Starts a probe, and schedules the next one in case no majority answers. */
     PaxosMessage.Probe probe(boolean selfWilling, long chosenSlot, long nowNanos) {
+        firstProbeId = probing ? firstProbeId : probeId + 1;
         postpone(settings.get(PAXOS_RETRANSMIT_MS), nowNanos);
         probing = true;
         willing.clear();
@@ -83,10 +88,13 @@ final class Election {
     /**
      * Handles an answer to a probe. Returns whether a majority is now willing. If an acceptor is not willing, it
      * probably granted its lease a little later than this replica did, so the next probe follows soon.
+     *
+     * @param delayNanos how long the line delays an answer. On a full line, each arrives after the next probe has left
      */
-    boolean answered(int from, PaxosMessage.ProbeAnswer answer, long nowNanos) {
+    boolean answered(int from, PaxosMessage.ProbeAnswer answer, long delayNanos, long nowNanos) {
         seen(answer.promised());
-        if (!probing || answer.probeId() != probeId) {
+        long oldestId = probeId - delayNanos / (settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000);
+        if (!probing || answer.probeId() < Math.max(firstProbeId, oldestId) || answer.probeId() > probeId) {
             return false;
         }
         if (answer.willing()) {

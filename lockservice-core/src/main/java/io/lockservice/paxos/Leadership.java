@@ -99,7 +99,9 @@ public final class Leadership {
             }
             host.send(from, new PaxosMessage.ProbeAnswer(probe.probeId(), willing, acceptor.promised()));
         } else if (message instanceof PaxosMessage.ProbeAnswer answer) {
-            if (election.answered(from, answer, nowNanos) && leader == null && candidacy == null) {
+            if (election.answered(from, answer, host.lines().delayNanos(from), nowNanos)
+                    && leader == null
+                    && candidacy == null) {
                 campaign(nowNanos);
             }
         } else if (message instanceof PaxosMessage.Prepare prepare) {

@@ -1,12 +1,12 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
-import io.lockservice.api.Spares;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.PeerView;
+import io.lockservice.tolerance.Spares;
 import java.util.List;
 import java.util.function.IntFunction;
 

@@ -8,6 +8,7 @@ import io.lockservice.api.Request;
 import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.DiskSpace;
+import io.lockservice.log.ProposalNumber;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.peers.PeerReport;
 import io.lockservice.transfer.TransferMessage;
@@ -51,7 +52,7 @@ public sealed interface Message {
         } else if (this instanceof Transferring file && file.message() instanceof TransferMessage.Fetched fetched) {
             return List.of(fetched.chunk().name(), fetched.chunk().offset());
         } else if (this instanceof Consensus log && log.message() instanceof PaxosMessage.Accept accept) {
-            return List.of(accept.number(), accept.slot());
+            return new Proposal(accept.number(), accept.slot());
         } else if (this instanceof Consensus log && log.message() instanceof PaxosMessage.Promise promise) {
             return List.of(promise.fromSlot(), promise.number());
         } else if (this instanceof ForwardAnswer answer) {
@@ -62,6 +63,15 @@ public sealed interface Message {
                         && !chosen.entries().isEmpty()
                 ? List.of(chosen.entries().get(0).slot())
                 : null;
+    }
+
+    /** The {@link #subject} of an {@code Accept}. */
+    record Proposal(ProposalNumber number, long slot) {}
+
+    /** Whether only a replica that does not lead sends this. No answer to its earlier proposals would count. */
+    default boolean outdatesProposals() {
+        return this instanceof Consensus log
+                && (log.message() instanceof PaxosMessage.Probe || log.message() instanceof PaxosMessage.Promise);
     }
 
     /** About client calls. */

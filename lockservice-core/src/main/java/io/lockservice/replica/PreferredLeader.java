@@ -1,8 +1,8 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
-import io.lockservice.api.Spares;
 import io.lockservice.paxos.Leadership;
+import io.lockservice.tolerance.Spares;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

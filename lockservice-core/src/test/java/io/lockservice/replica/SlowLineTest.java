@@ -155,6 +155,34 @@ final class SlowLineTest {
         assertOnce(2_000_000);
     }
 
+    /** The entry of the term that has ended would delay the election, and then travel again. */
+    @Test
+    void anElectionDuringALargeEntryCostsOnlyThePartThatHasLeft() {
+        cluster.crash(2);
+        narrow(1, 2);
+        long epoch = cluster.status(1).epoch();
+        // The call ends before the election. A retry would be an entry of its own.
+        cluster.call(1, write(0, 2_000_000), 1_000);
+        cluster.network().cut(FAR, 1);
+        cluster.run(2_500);
+        cluster.network().mend();
+        cluster.run(20_000);
+
+        assertEquals(epoch + 1, cluster.status(1).epoch());
+        assertOnce(2_000_000);
+    }
+
+    /** A full line has such round trips, whatever its length. */
+    @Test
+    void aLeaderIsElectedIfEachAnswerArrivesAfterTheNextProbe() {
+        narrow(4, 500);
+        cluster.run(5_000);
+        cluster.crash(1);
+        cluster.run(10_000);
+
+        assertTrue(cluster.status(2).leader() > 1);
+    }
+
     private void callForEachFile(int mbit, int fileBytes, int through, IntFunction<ClientCall> call) {
         for (int file = 0; file < TOTAL_BYTES / fileBytes; file++) {
             AtomicReference<@Nullable Answer> answer = cluster.call(through, call.apply(file), 60_000);

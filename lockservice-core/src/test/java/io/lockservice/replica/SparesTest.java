@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Reply;
-import io.lockservice.api.Spares;
+import io.lockservice.tolerance.Spares;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

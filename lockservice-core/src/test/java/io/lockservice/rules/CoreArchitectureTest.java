@@ -88,6 +88,9 @@ final class CoreArchitectureTest {
     static final ArchRule SHARE_KNOWS_CALLERS_ONLY = only("share", "api");
 
     @ArchTest
+    static final ArchRule TOLERANCE_KNOWS_REPLIES_ONLY = only("tolerance", "api");
+
+    @ArchTest
     static final ArchRule LOG = only("log", "wire", "check");
 
     @ArchTest
@@ -131,6 +134,7 @@ final class CoreArchitectureTest {
             "request",
             "settings",
             "share",
+            "tolerance",
             "transfer",
             "wire");
 

@@ -231,6 +231,13 @@ public final class SendQueue {
         underWayUntilMs.put(subject, nowMs + underWayMs);
     }
 
+    /** Drops the proposals that wait, also one that has partly left. See {@link Message#outdatesProposals}. */
+    public void dropProposals() {
+        waiting.forEach(
+                (subject, each) -> count(each.lane, subject instanceof Message.Proposal ? -each.leftBytes() : 0));
+        waiting.keySet().removeIf(Message.Proposal.class::isInstance);
+    }
+
     /** Drops all messages, and forgets those that have left, because the connection is lost. Returns the number of dropped ones. */
     public int clear() {
         int dropped = waiting.size();

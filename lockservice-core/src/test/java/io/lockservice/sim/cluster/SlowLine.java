@@ -42,6 +42,9 @@ final class SlowLine {
     }
 
     void send(Message message) {
+        if (message.outdatesProposals()) {
+            queue.dropProposals();
+        }
         WireWriter out = new WireWriter();
         MessageCodec.write(message, out);
         queue.add(out.toBytes(), Lane.of(message, out.length()), message.subject(), scheduler.now() / MS);

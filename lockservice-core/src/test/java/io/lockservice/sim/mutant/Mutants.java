@@ -598,12 +598,12 @@ final class Mutants {
                     "\"\""),
             new Mutant(
                     "a replica that answers but cannot write counts as a spare",
-                    "api/Spares",
+                    "tolerance/Spares",
                     "id != without && problemOf(id, lowDisksCount).isEmpty()",
                     "id != without && !problemOf(id, lowDisksCount).equals(SILENT)"),
             new Mutant(
                     "followers that do not hear each other count as spares",
-                    "api/Spares",
+                    "tolerance/Spares",
                     "link.from() == other && !link.isHeard()",
                     "false"),
             new Mutant(

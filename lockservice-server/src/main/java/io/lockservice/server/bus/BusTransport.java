@@ -45,9 +45,10 @@ final class BusTransport implements Transport {
     /**
      * @param busPort the port on which the event bus listens
      * @param tls null for connections without TLS
+     * @param leaseMs see {@link SendBuffer}
      */
-    BusTransport(int busPort, @Nullable ReplicaTls tls) {
-        this.connections = new Connections(busPort, tls);
+    BusTransport(int busPort, @Nullable ReplicaTls tls, long leaseMs) {
+        this.connections = new Connections(busPort, tls, leaseMs);
     }
 
     /**
@@ -95,6 +96,7 @@ final class BusTransport implements Transport {
         private final TlsFailures failures = new TlsFailures(lines);
         private final Accepted accepted;
         private final @Nullable ReplicaTls tls;
+        private final long leaseMs;
 
         /**
          * The replica to which this thread connects next. Vert.x converts the address and then creates the channel, without
@@ -102,7 +104,8 @@ final class BusTransport implements Transport {
          */
         private final ThreadLocal<@Nullable Integer> next = new ThreadLocal<>();
 
-        Connections(int busPort, @Nullable ReplicaTls tls) {
+        Connections(int busPort, @Nullable ReplicaTls tls, long leaseMs) {
+            this.leaseMs = leaseMs;
             this.accepted = new Accepted(busPort, tls, failures, lines);
             this.tls = tls;
         }
@@ -171,6 +174,7 @@ final class BusTransport implements Transport {
                 next.remove();
                 if (replica != null) {
                     connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
+                    connection.pipeline().addLast(new SendBuffer(leaseMs, ReplicaBus::monotonicMs));
                 }
                 if (replica != null && tls != null) {
                     connection.pipeline().addLast(tls.connecting(replica), failures);

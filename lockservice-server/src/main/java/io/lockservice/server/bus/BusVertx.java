@@ -34,12 +34,6 @@ final class BusVertx {
      */
     private static final int READ_IDLE_MS = 4_000;
 
-    /**
-     * Urgent messages cannot overtake what the operating system has already accepted, and Linux buffers twice this size. Without
-     * epoll, this is the only limit for that. With a round-trip time of 50 ms, a connection still reaches 60 Mbit/s.
-     */
-    private static final int SEND_BUFFER_BYTES = 1 << 18;
-
     /** Only a few peers connect. The image's health check knows the HTTP port by its longer queue. */
     private static final int WAITING_CONNECTIONS = 100;
 
@@ -139,7 +133,7 @@ final class BusVertx {
                 .setTrustAll(false)
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true)
-                .setSendBufferSize(SEND_BUFFER_BYTES)
+                .setSendBufferSize(SendBuffer.MOST_BYTES)
                 .setClusterPingInterval(PING_MS)
                 .setClusterPingReplyInterval(PONG_WITHIN_MS)
                 .setReadIdleTimeout(READ_IDLE_MS)

@@ -97,6 +97,11 @@ final class Peer {
         countPending();
     }
 
+    /** See {@link SendQueue#dropProposals}. */
+    void dropProposals() {
+        queue.dropProposals();
+    }
+
     /**
      * Sends as many queued messages as the connection accepts now. The others follow automatically when it accepts
      * more.

@@ -1,6 +1,7 @@
 package io.lockservice.server.bus;
 
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
 import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.log.Configuration;
@@ -125,7 +126,10 @@ public final class ReplicaBus implements PeerLink {
         StaticClusterManager nodes = new StaticClusterManager(new Addresses(config.cell()), Addresses.node(replicaId));
         config.replicas().forEach(each -> nodes.put(each.id(), each.host(), each.bus()));
         @Nullable ReplicaTls tls = config.tls() == null ? null : ReplicaTls.open(config.tls(), replicaId);
-        return BusVertx.open(self, nodes, new BusTransport(self.bus(), tls))
+        return BusVertx.open(
+                        self,
+                        nodes,
+                        new BusTransport(self.bus(), tls, config.settings().get(PAXOS_LEASE_MS)))
                 .onSuccess(vertx -> {
                     if (tls != null) {
                         tls.watch(vertx);
@@ -178,6 +182,9 @@ public final class ReplicaBus implements PeerLink {
         checkEventLoop();
         @Nullable Peer to = peers.get(peer);
         if (to != null && !closed && isUnderstood(to, message)) {
+            if (message.outdatesProposals()) {
+                to.dropProposals();
+            }
             byte[] bytes = encoded(message, Math.min(to.version(), Version.CURRENT));
             to.send(bytes, Lane.of(message, bytes.length), message.subject());
         }
@@ -311,7 +318,7 @@ public final class ReplicaBus implements PeerLink {
         return peer;
     }
 
-    private static long monotonicMs() {
+    static long monotonicMs() {
         return System.nanoTime() / 1_000_000;
     }
 

@@ -218,7 +218,7 @@ class ReplicaBusTest {
     void refusesToListenOnAPortThatItsTransportDoesNotGuard() {
         Member self = cell.config().replicas().get(0);
         StaticClusterManager nodes = new StaticClusterManager(new Addresses(TestCell.CELL), Addresses.node(self.id()));
-        Future<?> opened = BusVertx.open(self, nodes, new BusTransport(self.bus() + 1, null));
+        Future<?> opened = BusVertx.open(self, nodes, new BusTransport(self.bus() + 1, null, 1_000));
 
         Throwable refusal = await(opened.transform(result -> Future.succeededFuture(result.cause())));
         assertInstanceOf(BusException.class, refusal);

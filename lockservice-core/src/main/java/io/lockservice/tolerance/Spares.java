@@ -1,5 +1,6 @@
-package io.lockservice.api;
+package io.lockservice.tolerance;
 
+import io.lockservice.api.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

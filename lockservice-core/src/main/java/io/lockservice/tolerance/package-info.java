@@ -1,0 +1,5 @@
+/** Which replicas a cell can do without. The leader and {@code lockctl} share this rule. It is not offered to programs. */
+@NullMarked
+package io.lockservice.tolerance;
+
+import org.jspecify.annotations.NullMarked;
