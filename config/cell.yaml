@@ -50,6 +50,8 @@ replicas:
 #                that is named here must exist. Default: withdrawn.txt beside the CA's certificate, if it exists. The signature and
 #                dates of a CRL are not checked.
 #   http         true: the HTTP port speaks HTTPS. false: only the connections between replicas use TLS. Default: false.
+#   engine       jdk or boringssl. BoringSSL is faster, but each replica and client then needs a key of the kind RSA, P-256 or P-384.
+#                See docs/running/certificates.md. Default: jdk.
 #
 # tls:
 #   certificate: certs/replica-{id}.pem
@@ -57,6 +59,7 @@ replicas:
 #   authority: certs/authority.pem
 #   withdrawn: certs/withdrawn.txt
 #   http: true
+#   engine: jdk
 
 # Who may use the cell. docs/running/security.md shows how to set it up. Clients can authenticate with a token, or with a certificate
 # if `tls.http` is true. If neither is set up, a replica listens at 127.0.0.1 only, whatever `listen` says.

@@ -123,7 +123,7 @@
       <version>1.15.0</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- For BusTransport in the runnable jar. The test kit uses Java's sockets, so that an application has only one version of Netty. -->
+    <!-- For SocketTransport in the runnable jar. The test kit uses Java's sockets, so that an application has only one version of Netty. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
@@ -137,6 +137,39 @@
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
       <optional>true</optional>
+    </dependency>
+    <!-- For tls.engine in the runnable jar. Its POM would bring the libraries of all systems. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-classes</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Preact with htm, for the console. -->
     <dependency>
@@ -204,6 +237,13 @@
               <artifact>org.eclipse.collections:eclipse-collections</artifact>
               <excludes>
                 <exclude>%regex[.*/impl/.*(Boolean|Byte|Char|Short|Float|Double).*]</exclude>
+              </excludes>
+            </filter>
+            <!-- The jar for x86-64 has the same licences. -->
+            <filter>
+              <artifact>io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64</artifact>
+              <excludes>
+                <exclude>%regex[META-INF/(?!native/).*]</exclude>
               </excludes>
             </filter>
             <!-- It writes Protobuf, but /metrics has only text. -->

@@ -44,6 +44,8 @@ tls:
   # A secret with files of `lockctl certs`: authority.pem, replica-ID.pem and replica-ID.key, and optionally withdrawn.txt.
   # Default: NAME-certs.
   secret: ""
+  # jdk or boringssl; see tls.engine in config/cell.yaml. Default: jdk.
+  engine: ""
   # With an issuer, cert-manager creates the certificates instead.
   certManager:
     # Such as {kind: Issuer, name: lockservice}. It must provide ca.crt, as the issuers CA and Vault do. Use it for this cell alone:

@@ -36,6 +36,7 @@ zookeeperPlain: 2181
 {{- end }}
 {{- $authority := empty .Values.tls.certManager.issuer | ternary "authority.pem" "authority-{id}.pem" }}
 {{- $tls := dict "http" true "authority" $authority "certificate" "replica-{id}.pem" "key" "replica-{id}.key" }}
+{{- with .Values.tls.engine }}{{ $_ := set $tls "engine" . }}{{ end }}
 {{- $cell := dict "cell" .Values.cell "replicas" $replicas "tls" $tls }}
 {{- if .Values.tokens.secret }}
   {{- $_ := set $cell "security" (dict "tokens" "tokens.txt") }}

@@ -3,7 +3,6 @@ package io.lockservice.server;
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.admission.Admission;
-import io.lockservice.server.admission.Limit;
 import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.Incarnation;
 import io.lockservice.server.bus.ReplicaBus;
@@ -36,7 +35,6 @@ import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -286,8 +284,6 @@ public final class ReplicaServer {
         NetServerOptions listening =
                 new NetServerOptions().setHost(member.listen()).setPort(member.zookeeper());
         ReplicaTls tls = settings.tls();
-        byte[] toPlain = "this port needs TLS\n".getBytes(StandardCharsets.US_ASCII);
-        int handshakes = (int) admission.size(Limit.CONNECTIONS);
         ZooKeeperPort port = new ZooKeeperPort(
                 bus.vertx(),
                 new ZooKeeperPort.Options(
@@ -295,9 +291,7 @@ public final class ReplicaServer {
                         member.id(),
                         settings.version(),
                         listening,
-                        tls == null
-                                ? null
-                                : (options, onFailure) -> tls.secure(options, toPlain, handshakes, onFailure),
+                        tls == null ? null : tls::forClients,
                         member.zookeeperPlain(),
                         logins,
                         settings.values()),

@@ -63,6 +63,8 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule HTTP = only(
             "http",
+            "tolerance..",
+            "server.sockets..",
             "server.admission..",
             "settings..",
             "share..",
@@ -101,10 +103,11 @@ final class ServerArchitectureTest {
     static final ArchRule DNS =
             only("dns", "settings..", "api..", "check..", "server.driver..", "server.registry..", "text..");
 
-    /** Netty only sets the size of reads and TLS records, and closes a connection whose client does not read. */
+    /** Netty only sets the size of reads, and closes a connection whose client does not read. */
     @ArchTest
     static final ArchRule ZOOKEEPER = only(
             "zookeeper",
+            "server.sockets..",
             "checkpoint..",
             "server.admission..",
             "server.config..",
@@ -168,6 +171,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule BUS = only(
             "bus",
+            "server.sockets..",
             "server.logging..",
             "settings..",
             "log..",
@@ -186,6 +190,10 @@ final class ServerArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.nimbusds..impl..", "com.nimbusds..shaded..", "io.vertx.ext.auth..");
+
+    /** The replica and its admission belong to one thread, so the code of the other threads cannot name them. */
+    @ArchTest
+    static final ArchRule SOCKETS = only("sockets", "check..");
 
     @ArchTest
     static final ArchRule TLS = only("tls", "server.config..", "credentials..");

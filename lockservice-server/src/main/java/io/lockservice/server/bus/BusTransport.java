@@ -2,8 +2,9 @@ package io.lockservice.server.bus;
 
 import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.logging.ThrottledLog;
+import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.SocketTransport;
 import io.lockservice.server.tls.ReplicaTls;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -11,13 +12,7 @@ import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.ServerChannel;
-import io.netty.channel.socket.DatagramChannel;
-import io.netty.channel.socket.InternetProtocolFamily;
-import io.vertx.core.datagram.DatagramSocketOptions;
 import io.vertx.core.net.TcpConfig;
-import io.vertx.core.transport.Transport;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Set;
@@ -25,12 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets of a replica. On Linux they use epoll directly, which takes less CPU time than Java's sockets.
- *
- * <p>The connections of the event bus also get TLS and a {@link FrameLimit} here. With its own TLS, the event bus could neither
- * get new certificates nor know which replica it connects to. Connections of the HTTP and DNS servers are not affected.
+ * Gives the connections of the event bus their TLS, a {@link FrameLimit} and a {@link SendBuffer}. With its own TLS, the event bus could
+ * neither get new certificates nor know which replica it connects to.
  */
-final class BusTransport implements Transport {
+final class BusTransport extends SocketTransport {
     private static final char SEPARATOR = '@';
 
     /**
@@ -40,7 +33,17 @@ final class BusTransport implements Transport {
     private static final ChannelOption<Long> UNSENT_LIMIT =
             ChannelOption.valueOf("io.netty.channel.epoll.EpollChannelOption#TCP_NOTSENT_LOWAT");
 
-    private final Connections connections;
+    private final ThrottledLog lines = new ThrottledLog();
+    private final TlsFailures failures = new TlsFailures(lines);
+    private final Accepted accepted;
+    private final @Nullable ReplicaTls tls;
+    private final long leaseMs;
+
+    /**
+     * The replica to which this thread connects next. Vert.x converts the address and then creates the channel, without
+     * anything in between.
+     */
+    private final ThreadLocal<@Nullable Integer> next = new ThreadLocal<>();
 
     /**
      * @param busPort the port on which the event bus listens
@@ -48,7 +51,10 @@ final class BusTransport implements Transport {
      * @param leaseMs see {@link SendBuffer}
      */
     BusTransport(int busPort, @Nullable ReplicaTls tls, long leaseMs) {
-        this.connections = new Connections(busPort, tls, leaseMs);
+        super(ClientSockets.loopsOfThisMachine());
+        this.accepted = new Accepted(busPort, tls, failures, lines);
+        this.tls = tls;
+        this.leaseMs = leaseMs;
     }
 
     /**
@@ -56,7 +62,7 @@ final class BusTransport implements Transport {
      * longer calls a method of the transport listens all the same, without TLS and without the limit.
      */
     boolean guardsBusPort() {
-        return connections.accepted.isOnBusPort();
+        return accepted.isOnBusPort();
     }
 
     /** The host to which the event bus connects, with the replica that must be there: {@code <id>@<host>}. */
@@ -65,123 +71,40 @@ final class BusTransport implements Transport {
     }
 
     @Override
-    public String name() {
-        return "replica";
+    public void configure(TcpConfig options, boolean isDomainSocket, ServerBootstrap server) {
+        // A port for clients replaces this handler.
+        server.handler(accepted);
+        super.configure(options, isDomainSocket, server);
     }
 
     @Override
-    public boolean available() {
-        return true;
+    public SocketAddress convert(io.vertx.core.net.SocketAddress address) {
+        @Nullable String host = address.host();
+        int end = host == null ? -1 : host.indexOf(SEPARATOR);
+        if (host == null || end < 0) {
+            return super.convert(address);
+        }
+        next.set(Integer.valueOf(host.substring(0, end)));
+        return super.convert(
+                io.vertx.core.net.SocketAddress.inetSocketAddress(address.port(), host.substring(end + 1)));
     }
 
     @Override
-    public @Nullable Throwable unavailabilityCause() {
-        return null;
-    }
-
-    @Override
-    public io.vertx.core.spi.transport.Transport implementation() {
-        return connections;
-    }
-
-    private static io.vertx.core.spi.transport.Transport usual() {
-        @Nullable Transport ofSystem = Transport.nativeTransport();
-        Transport best = ofSystem != null && ofSystem.available() ? ofSystem : Transport.NIO;
-        return best.implementation();
-    }
-
-    private static final class Connections implements io.vertx.core.spi.transport.Transport {
-        private final io.vertx.core.spi.transport.Transport usual = usual();
-        private final ThrottledLog lines = new ThrottledLog();
-        private final TlsFailures failures = new TlsFailures(lines);
-        private final Accepted accepted;
-        private final @Nullable ReplicaTls tls;
-        private final long leaseMs;
-
-        /**
-         * The replica to which this thread connects next. Vert.x converts the address and then creates the channel, without
-         * anything in between.
-         */
-        private final ThreadLocal<@Nullable Integer> next = new ThreadLocal<>();
-
-        Connections(int busPort, @Nullable ReplicaTls tls, long leaseMs) {
-            this.leaseMs = leaseMs;
-            this.accepted = new Accepted(busPort, tls, failures, lines);
-            this.tls = tls;
-        }
-
-        @Override
-        public IoHandlerFactory ioHandlerFactory() {
-            return usual.ioHandlerFactory();
-        }
-
-        @Override
-        public ChannelFactory<? extends DatagramChannel> datagramChannelFactory() {
-            return usual.datagramChannelFactory();
-        }
-
-        /** Vert.x has only this one, with a type that Netty wants to replace. */
-        @Override
-        @SuppressWarnings("deprecation")
-        public DatagramChannel datagramChannel(InternetProtocolFamily family) {
-            return usual.datagramChannel(family);
-        }
-
-        @Override
-        public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean isDomainSocket) {
-            return usual.serverChannelFactory(isDomainSocket);
-        }
-
-        @Override
-        public void configure(DatagramChannel channel, DatagramSocketOptions options) {
-            usual.configure(channel, options);
-        }
-
-        @Override
-        public void configure(TcpConfig options, boolean isDomainSocket, Bootstrap client) {
-            usual.configure(options, isDomainSocket, client);
-        }
-
-        @Override
-        public io.vertx.core.net.@Nullable SocketAddress convert(SocketAddress address) {
-            return usual.convert(address);
-        }
-
-        @Override
-        public void configure(TcpConfig options, boolean isDomainSocket, ServerBootstrap server) {
-            usual.configure(options, isDomainSocket, server);
-            server.handler(accepted);
-        }
-
-        @Override
-        public SocketAddress convert(io.vertx.core.net.SocketAddress address) {
-            @Nullable String host = address.host();
-            int end = host == null ? -1 : host.indexOf(SEPARATOR);
-            if (host == null || end < 0) {
-                return usual.convert(address);
+    public ChannelFactory<? extends Channel> channelFactory(boolean isDomainSocket) {
+        ChannelFactory<? extends Channel> plain = super.channelFactory(isDomainSocket);
+        return () -> {
+            Channel connection = plain.newChannel();
+            @Nullable Integer replica = next.get();
+            next.remove();
+            if (replica != null) {
+                connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
+                connection.pipeline().addLast(new SendBuffer(leaseMs, ReplicaBus::monotonicMs));
             }
-            next.set(Integer.valueOf(host.substring(0, end)));
-            return usual.convert(
-                    io.vertx.core.net.SocketAddress.inetSocketAddress(address.port(), host.substring(end + 1)));
-        }
-
-        @Override
-        public ChannelFactory<? extends Channel> channelFactory(boolean isDomainSocket) {
-            ChannelFactory<? extends Channel> plain = usual.channelFactory(isDomainSocket);
-            return () -> {
-                Channel connection = plain.newChannel();
-                @Nullable Integer replica = next.get();
-                next.remove();
-                if (replica != null) {
-                    connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
-                    connection.pipeline().addLast(new SendBuffer(leaseMs, ReplicaBus::monotonicMs));
-                }
-                if (replica != null && tls != null) {
-                    connection.pipeline().addLast(tls.connecting(replica), failures);
-                }
-                return connection;
-            };
-        }
+            if (replica != null && tls != null) {
+                connection.pipeline().addLast(tls.connecting(replica), failures);
+            }
+            return connection;
+        };
     }
 
     /** Handles accepted connections before the server does. */

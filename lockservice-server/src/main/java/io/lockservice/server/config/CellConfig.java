@@ -132,14 +132,21 @@ public record CellConfig(
      * @param authority the CA that signed the certificates of all replicas, and those of clients
      * @param http whether the HTTP port uses TLS. The connections between replicas always do
      * @param withdrawn the revoked certificates, or null for the default: see {@link #withdrawnFile}
+     * @param boringSsl whether to use BoringSSL instead of the JDK
      */
     public record Tls(
             Path certificate,
             Path key,
             Path authority,
             boolean http,
-            @Nullable Path withdrawn) {
+            @Nullable Path withdrawn,
+            boolean boringSsl) {
         static final String ID = "{id}";
+
+        /** With the JDK's engine. */
+        public Tls(Path certificate, Path key, Path authority, boolean http, @Nullable Path withdrawn) {
+            this(certificate, key, authority, http, withdrawn, false);
+        }
 
         /** With the default for the revocation list. */
         public Tls(Path certificate, Path key, Path authority, boolean http) {
@@ -158,7 +165,8 @@ public record CellConfig(
                     path(key, replicaId),
                     path(authority, replicaId),
                     http,
-                    withdrawn == null ? null : path(withdrawn, replicaId));
+                    withdrawn == null ? null : path(withdrawn, replicaId),
+                    boringSsl);
         }
 
         public ConfiguredFile certificateFile() {

@@ -88,7 +88,7 @@ public final class ConfigFile {
                 backupDirectory(section("backup")),
                 tls(),
                 security(section("security")),
-                logsJson(section("log")),
+                chooses(section("log"), "format", TEXT, JSON),
                 checkNetworks(section("checks")),
                 zooKeeper(section("zookeeper")));
         sections.values().forEach(Section::end);
@@ -195,18 +195,20 @@ public final class ConfigFile {
                 pem(section, "key", "certs/replica-{id}.key"),
                 pem(section, "authority", "certs/authority.pem"),
                 section.flag("http", false),
-                withdrawn == null ? null : path(section, "withdrawn", withdrawn));
+                withdrawn == null ? null : path(section, "withdrawn", withdrawn),
+                chooses(section, "engine", "jdk", "boringssl"));
         section.end();
         return tls;
     }
 
-    private static boolean logsJson(Section log) {
-        String allowed = "choose text or json";
-        String format = log.text("format", allowed, TEXT);
-        if (!format.equals(TEXT) && !format.equals(JSON)) {
-            throw log.error("format", ConfigException.quoted(format) + " is not allowed; " + allowed);
+    /** Whether a key with two values has the one that is not its default. */
+    private static boolean chooses(Section section, String key, String usual, String other) {
+        String allowed = "choose " + usual + " or " + other;
+        String value = section.text(key, allowed, usual);
+        if (!value.equals(usual) && !value.equals(other)) {
+            throw section.error(key, ConfigException.quoted(value) + " is not allowed; " + allowed);
         }
-        return format.equals(JSON);
+        return value.equals(other);
     }
 
     private CellConfig.Security security(Section section) {

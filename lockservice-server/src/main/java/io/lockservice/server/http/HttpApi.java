@@ -29,6 +29,8 @@ import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.StrictAclsWarning;
+import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.PortTls;
 import io.lockservice.settings.Settings;
 import io.lockservice.share.Tenant;
 import io.lockservice.text.HostPort;
@@ -75,6 +77,7 @@ public final class HttpApi {
     private static final int MAX_SILENCE_MS = 120_000;
 
     private static final int MAX_SWEEP_MS = 1_000;
+    private static final int READ_BYTES = 64 << 10;
 
     private final HttpSettings settings;
     private final BodyReader bodies;
@@ -167,8 +170,10 @@ public final class HttpApi {
             loop = context;
             opening.connectionHandler(connections::opened)
                     .requestHandler(new WebRouter(vertx, routes, this::handle))
-                    .invalidRequestHandler(this::handleInvalid)
-                    .listen()
+                    .invalidRequestHandler(this::handleInvalid);
+            PortTls tls =
+                    settings.tls() == null ? null : Https.of(settings.tls(), (int) admission.size(Limit.CONNECTIONS));
+            ClientSockets.listen(opening::listen, READ_BYTES, tls)
                     .map(this)
                     .recover(this::couldNotListen)
                     .onComplete(started);
@@ -246,9 +251,6 @@ public final class HttpApi {
         // is silent, too.
         options.setIdleTimeout((int) (settings.timeouts().idleMs() + MAX_SILENCE_MS));
         options.setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
-        if (settings.tls() != null) {
-            Https.enable(options, settings.tls(), (int) admission.size(Limit.CONNECTIONS));
-        }
         return options;
     }
 
@@ -273,7 +275,9 @@ public final class HttpApi {
                 return;
             }
             @Nullable String authorization = exchange.header("Authorization");
-            @Nullable Identity caller = admission.authenticator().identify(authorization, request.sslSession());
+            @Nullable
+            Identity caller =
+                    admission.authenticator().identify(authorization, ClientSockets.tlsOf(request.connection()));
             if (caller == null) {
                 takeHead(request, transport, exchange);
                 checkFirst(request, transport, exchange, String.valueOf(authorization));

@@ -4,9 +4,9 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
+import io.lockservice.server.sockets.PortTls;
 import io.lockservice.server.tls.ReplicaTls;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerOptions;
 
 /** TLS on the HTTP port. */
 final class Https {
@@ -15,17 +15,15 @@ final class Https {
 
     private Https() {}
 
-    static void enable(HttpServerOptions options, ReplicaTls tls, int maxConnections) {
-        // With ALPN, clients could choose HTTP/2: see HttpApi.options.
-        options.setUseAlpn(false);
-        tls.secure(options, toPlainHttp(), maxConnections);
+    static PortTls of(ReplicaTls tls, int maxConnections) {
+        return new PortTls(tls::forClients, toPlainHttp(), maxConnections, true, (address, why) -> {});
     }
 
     /** The response to a request without TLS. It cannot go through the HTTP codec, which sees only what was decrypted. */
-    private static byte[] toPlainHttp() {
+    private static String toPlainHttp() {
         Buffer body = JsonText.object(json -> ProblemJson.fields(json, PLAIN));
         String head = "HTTP/1.1 400 Bad Request\r\nContent-Type: application/problem+json\r\nConnection: close\r\n"
                 + "Content-Length: " + body.length() + "\r\n\r\n";
-        return Buffer.buffer(head).appendBuffer(body).getBytes();
+        return head + body;
     }
 }

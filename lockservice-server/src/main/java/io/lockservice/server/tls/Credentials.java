@@ -11,14 +11,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * What new connections use.
  *
  * @param path the certificate of this replica, and those that it depends on
- * @param key the certificate of this replica with its key
  * @param authority accepts the certificates that the CAs have signed
  * @param https for the HTTP port
  * @param accepting for connections that other replicas open
@@ -26,7 +24,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 record Credentials(
         List<Certificates.Link> path,
-        X509ExtendedKeyManager key,
         X509ExtendedTrustManager authority,
         SslContext https,
         SslContext accepting,
@@ -40,22 +37,29 @@ record Credentials(
     static Credentials of(Certificates certificates, Tls files) {
         X509ExtendedTrustManager authority = certificates.authority();
         X509ExtendedTrustManager replicas = files.http() ? new ReplicaTrustManager(authority) : authority;
+        SslProvider engine =
+                Engines.of(files, certificates.path().get(0).certificate().getPublicKey());
         try {
             return new Credentials(
                     certificates.path(),
-                    certificates.key(),
                     authority,
-                    build(SslContextBuilder.forServer(certificates.key())
-                            .trustManager(authority)
-                            .clientAuth(ClientAuth.OPTIONAL)),
-                    build(SslContextBuilder.forServer(certificates.key())
-                            .trustManager(replicas)
-                            .clientAuth(ClientAuth.REQUIRE)),
-                    build(SslContextBuilder.forClient()
-                            .keyManager(certificates.key())
-                            .trustManager(replicas)
-                            // The common name identifies a replica, so its certificate may lack the host name.
-                            .endpointIdentificationAlgorithm("")));
+                    build(
+                            engine,
+                            SslContextBuilder.forServer(certificates.key())
+                                    .trustManager(authority)
+                                    .clientAuth(ClientAuth.OPTIONAL)),
+                    build(
+                            engine,
+                            SslContextBuilder.forServer(certificates.key())
+                                    .trustManager(replicas)
+                                    .clientAuth(ClientAuth.REQUIRE)),
+                    build(
+                            engine,
+                            SslContextBuilder.forClient()
+                                    .keyManager(certificates.key())
+                                    .trustManager(replicas)
+                                    // The common name identifies a replica, so its certificate may lack the host name.
+                                    .endpointIdentificationAlgorithm("")));
         } catch (SSLException unusable) {
             throw files.certificateFile().error("cannot be used for TLS: " + unusable.getMessage());
         }
@@ -76,8 +80,8 @@ record Credentials(
         return Collections.min(chain(), Comparator.comparing(X509Certificate::getNotAfter));
     }
 
-    private static SslContext build(SslContextBuilder builder) throws SSLException {
-        return builder.sslProvider(SslProvider.JDK)
+    private static SslContext build(SslProvider engine, SslContextBuilder builder) throws SSLException {
+        return builder.sslProvider(engine)
                 .protocols(PROTOCOLS)
                 .sessionTimeout(SESSION_SECONDS)
                 .build();

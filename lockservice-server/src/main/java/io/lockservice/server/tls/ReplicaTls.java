@@ -4,11 +4,9 @@ import io.lockservice.credentials.Watched;
 import io.lockservice.server.config.CellConfig.Tls;
 import io.lockservice.server.config.ConfigException;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.vertx.core.Vertx;
-import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.NetServerOptions;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
@@ -17,9 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -193,29 +189,9 @@ public final class ReplicaTls {
         return current.value().firstToEnd().getNotAfter().toInstant();
     }
 
-    /**
-     * Lets a server speak HTTPS. It asks clients for a certificate, but does not require one.
-     *
-     * @param toPlainHttp the response to a client that speaks HTTP without TLS
-     * @param maxHandshakes how many connections may be in their handshake at the same time. Further ones are closed
-     */
-    public void secure(NetServerOptions options, byte[] toPlainHttp, int maxHandshakes) {
-        secure(options, toPlainHttp, maxHandshakes, (address, why) -> {});
-    }
-
-    /**
-     * The same, for a server that wants to know of handshakes that fail. {@code onFailure} runs on the connection's event loop. It gets the
-     * client's address, and what is wrong. That is empty if the client has not used TLS at all.
-     */
-    public void secure(
-            NetServerOptions options, byte[] toPlainHttp, int maxHandshakes, BiConsumer<String, String> onFailure) {
-        options.setSsl(true)
-                .setSslEngineOptions(new HttpsEngine(
-                        () -> current.value().https(), toPlainHttp, new Semaphore(maxHandshakes), onFailure))
-                // Vert.x requires a key here, although the engine has its own.
-                // Netty's wrapper is used because that of Vert.x needs SLF4J, which is not in the server's jar.
-                .setKeyCertOptions(KeyCertOptions.wrap(
-                        new KeyManagerFactoryWrapper(current.value().key())));
+    /** TLS for the next connection of a client. It asks for a certificate, but does not require one. */
+    public SslContext forClients() {
+        return current.value().https();
     }
 
     /** TLS for a connection that another replica has opened. Other callers are refused. */

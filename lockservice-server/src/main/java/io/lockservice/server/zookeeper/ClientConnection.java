@@ -5,6 +5,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
+import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.wire.Disconnect;
@@ -13,7 +14,6 @@ import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.share.FairLimiter;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -41,7 +41,7 @@ final class ClientConnection {
     /** A client may wait for memory a little longer, so that it gets the memory of one that has stalled just before. */
     private static final long WAIT_NANOS = STALL_NANOS + 5_000_000_000L;
 
-    private static final int READ_BYTES = 16 << 10;
+    static final int READ_BYTES = 16 << 10;
     private static final int PINGS_PER_TIMEOUT = 10;
     private static final byte[] EMPTY = {};
 
@@ -105,7 +105,8 @@ final class ClientConnection {
         this.place = place;
         log = port.log().about(caller);
         waits = new ConnectionWaits(port, caller, line, this::guard);
-        out = new ReplyBuffer(port, socket, caller, () -> guard(this::advance), this::close);
+        out = new ReplyBuffer(
+                port, socket, ClientSockets.tlsOf(socket) != null, caller, () -> guard(this::advance), this::close);
         memory = caller.share(Limit.BODY_BYTES);
         pausedMemory = caller.share(Limit.PAUSED_BYTES);
     }
@@ -117,11 +118,6 @@ final class ClientConnection {
     void start() {
         netty().config()
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 1024, READ_BYTES).maxMessagesPerRead(2));
-        SslHandler tls = netty().pipeline().get(SslHandler.class);
-        if (tls != null) {
-            // Netty would join the frames that ReplyBuffer keeps apart.
-            tls.setWrapDataSize(0);
-        }
         socket.handler(bytes -> guard(() -> read(rest == null ? bytes : rest.appendBuffer(bytes))));
         socket.exceptionHandler(cause -> close(broken(cause)));
         socket.closeHandler(closed -> close(Disconnect.byClient()));

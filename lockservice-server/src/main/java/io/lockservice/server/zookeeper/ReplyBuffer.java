@@ -28,6 +28,7 @@ final class ReplyBuffer {
 
     private final PortContext port;
     private final NetSocket socket;
+    private final boolean hasTls;
     private final ReplyMemory.Reader room;
     private final long mostBytes;
     private final Runnable onRoom;
@@ -46,9 +47,16 @@ final class ReplyBuffer {
     private long progressNanos;
 
     /** {@code onRoom} runs when it is no longer full, and {@code onEnd} when the connection has to end. */
-    ReplyBuffer(PortContext port, NetSocket socket, Caller caller, Runnable onRoom, Consumer<Disconnect> onEnd) {
+    ReplyBuffer(
+            PortContext port,
+            NetSocket socket,
+            boolean hasTls,
+            Caller caller,
+            Runnable onRoom,
+            Consumer<Disconnect> onEnd) {
         this.port = port;
         this.socket = socket;
+        this.hasTls = hasTls;
         this.onRoom = onRoom;
         this.onEnd = onEnd;
         this.room = caller.replyReader(this::cutOff);
@@ -85,7 +93,7 @@ final class ReplyBuffer {
         }
         // With TLS, each frame needs a record of its own: kazoo reads one frame, and then waits for its socket.
         int more = frame.length();
-        if (gathered.isEmpty() || socket.isSsl()) {
+        if (gathered.isEmpty() || hasTls) {
             gathered.add(Buffer.buffer(frame.length()));
             more += WRITE_BYTES;
         }

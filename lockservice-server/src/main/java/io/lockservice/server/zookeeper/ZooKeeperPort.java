@@ -10,6 +10,8 @@ import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.security.Audited;
 import io.lockservice.server.security.Identity;
+import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.PortTls;
 import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
@@ -19,6 +21,7 @@ import io.lockservice.settings.Settings;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
 import io.lockservice.text.ListenFailure;
+import io.netty.handler.ssl.SslContext;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -35,7 +38,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the connections of ZooKeeper clients. Threading: {@link #close} and {@link #actualPort} on any thread, all else on the replica's event loop. */
@@ -60,7 +63,7 @@ public final class ZooKeeperPort {
      *
      * @param release the version of this program
      * @param listening the address and the port
-     * @param tls turns on TLS in such options, and tells the consumer of each handshake that fails. Null for no TLS
+     * @param tls has the current certificates. Null for no TLS
      * @param plainPort a further port at that address, without TLS; 0 for none
      */
     public record Options(
@@ -68,7 +71,7 @@ public final class ZooKeeperPort {
             int replicaId,
             String release,
             NetServerOptions listening,
-            @Nullable BiConsumer<NetServerOptions, BiConsumer<String, String>> tls,
+            @Nullable Supplier<SslContext> tls,
             int plainPort,
             LoginRules logins,
             Settings settings) {}
@@ -161,11 +164,13 @@ public final class ZooKeeperPort {
     /** Starts to listen. Fails if a port cannot be bound. */
     public Future<Void> start() {
         NetServerOptions plain = new NetServerOptions(options.listening()).setPort(options.plainPort());
-        if (options.tls() != null) {
-            options.tls().accept(options.listening(), this::handshakeFailed);
-        }
-        return listen(options.listening())
-                .compose(first -> options.plainPort() == 0 ? Future.<Void>succeededFuture() : listen(plain))
+        int handshakes = (int) admission.size(Limit.CONNECTIONS);
+        // TLS must not join the frames that ReplyBuffer keeps apart.
+        PortTls tls = options.tls() == null
+                ? null
+                : new PortTls(options.tls(), "this port needs TLS\n", handshakes, false, this::handshakeFailed);
+        return listen(options.listening(), tls)
+                .compose(first -> options.plainPort() == 0 ? Future.<Void>succeededFuture() : listen(plain, null))
                 .compose(all -> {
                     long timer = port.vertx().setPeriodic(SWEEP_MS, due -> sweep());
                     // The events of other names move the notifier on too. Otherwise the cell could drop those at its
@@ -181,14 +186,17 @@ public final class ZooKeeperPort {
                 });
     }
 
-    private Future<Void> listen(NetServerOptions at) {
+    private Future<Void> listen(NetServerOptions at, @Nullable PortTls tls) {
         NetServer server = port.vertx().createNetServer(at.setTcpNoDelay(true));
         servers.add(server);
-        return server.connectHandler(this::accept).listen().<Void>mapEmpty().recover(cause -> {
-            String message = ListenFailure.message(
-                    at.getHost(), at.getPort(), "ZooKeeper clients", String.valueOf(cause.getMessage()));
-            return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
-        });
+        server.connectHandler(this::accept);
+        return ClientSockets.listen(server::listen, ClientConnection.READ_BYTES, tls)
+                .<Void>mapEmpty()
+                .recover(cause -> {
+                    String message = ListenFailure.message(
+                            at.getHost(), at.getPort(), "ZooKeeper clients", String.valueOf(cause.getMessage()));
+                    return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
+                });
     }
 
     /** {@code why} is empty if the client has not used TLS at all. */
@@ -224,7 +232,7 @@ public final class ZooKeeperPort {
         String address = String.valueOf(socket.remoteAddress());
         Caller caller = admission.connect(address, address);
         try {
-            caller = caller.as(admission.authenticator().identifyZooKeeperClient(socket.sslSession()));
+            caller = caller.as(admission.authenticator().identifyZooKeeperClient(ClientSockets.tlsOf(socket)));
         } catch (ProblemException refused) {
             caller.refused(refused.problem(), null, new Audited(ErrorReply.AUDIT_ACTION, "connect"), null);
             report(caller, new Disconnect(Reason.CERTIFICATE, refused.problem().detail()));

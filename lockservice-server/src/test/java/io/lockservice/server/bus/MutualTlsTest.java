@@ -30,8 +30,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@ParameterizedClass
+@ValueSource(strings = {"jdk", "boringssl"})
 class MutualTlsTest {
     @TempDir
     static Path directory = Path.of("");
@@ -41,7 +45,17 @@ class MutualTlsTest {
     private static Tls members = new Tls(directory, directory, directory);
 
     private final CellConfig plain = CellConfig.of(TestCell.CELL, TestCell.members(3));
-    private final TestCell cell = new TestCell(plain.withTls(members));
+    private final String engine;
+    private final TestCell cell;
+
+    MutualTlsTest(String engine) {
+        this.engine = engine;
+        this.cell = new TestCell(withTls(members));
+    }
+
+    private CellConfig withTls(Tls files) {
+        return plain.withTls(TestAuthority.withEngine(files, engine));
+    }
 
     @BeforeAll
     static void makeCertificates() throws IOException {
@@ -54,9 +68,9 @@ class MutualTlsTest {
     }
 
     @Test
-    void membersExchange() {
+    void membersExchangeWhateverTheirEngines() {
         ReplicaBus one = cell.open(1, 1);
-        ReplicaBus three = cell.open(3, 1);
+        ReplicaBus three = cell.open(plain.withTls(members), 3, 1);
         send(three, 1, 7);
         send(one, 3, 8);
         untilOn(one, bus -> {}, () -> cell.received(1).contains(line(3, 7)));
@@ -69,12 +83,12 @@ class MutualTlsTest {
         Tls rogue = ROGUES.replicas(own, false, 3);
         Path both = Files.writeString(
                 own.resolve("both.pem"), Files.readString(rogue.authority()) + Files.readString(members.authority()));
-        refused(plain.withTls(new Tls(rogue.certificate(), rogue.key(), both)));
+        refused(withTls(new Tls(rogue.certificate(), rogue.key(), both)));
     }
 
     @Test
     void aReplicaOfAnotherAuthorityIsRefused(@TempDir Path own) throws IOException {
-        refused(plain.withTls(ROGUES.replicas(own, false, 3)));
+        refused(withTls(ROGUES.replicas(own, false, 3)));
     }
 
     /** The client's authority is that of the replicas. */
@@ -83,17 +97,17 @@ class MutualTlsTest {
         Tls https = AUTHORITY.replicas(directory, true, 1, 2, 3);
         AUTHORITY.sign("operator").write(own, "operator");
         refused(
-                plain.withTls(https),
-                plain.withTls(new Tls(own.resolve("operator.pem"), own.resolve("operator.key"), https.authority())));
+                withTls(https),
+                withTls(new Tls(own.resolve("operator.pem"), own.resolve("operator.key"), https.authority())));
     }
 
     /** Replica 3 has the certificate of replica 4. */
     @Test
     void withHttpsAReplicaWithTheCertificateOfAnotherIsRefused(@TempDir Path own) throws IOException {
-        CellConfig https = plain.withTls(AUTHORITY.replicas(directory, true, 1, 2, 3));
+        CellConfig https = withTls(AUTHORITY.replicas(directory, true, 1, 2, 3));
         Tls another = AUTHORITY.replicas(own, false, 4);
         CellConfig seenByTheOther =
-                plain.withTls(new Tls(another.of(4).certificate(), another.of(4).key(), another.authority()));
+                withTls(new Tls(another.of(4).certificate(), another.of(4).key(), another.authority()));
         ReplicaBus one = cell.open(https, 1, 1);
         ReplicaBus other = cell.open(seenByTheOther, 3, 1);
         send(other, 1, 5);
@@ -115,8 +129,8 @@ class MutualTlsTest {
         Path list = Files.writeString(own.resolve("list"), "# nobody");
         Tls third = AUTHORITY.replicas(own, false, 3);
         ReplicaBus one = cell.open(
-                plain.withTls(new Tls(members.certificate(), members.key(), members.authority(), false, list)), 1, 1);
-        ReplicaBus three = cell.open(plain.withTls(third), 3, 1);
+                withTls(new Tls(members.certificate(), members.key(), members.authority(), false, list)), 1, 1);
+        ReplicaBus three = cell.open(withTls(third), 3, 1);
         exchange(
                 one,
                 three,
@@ -182,7 +196,7 @@ class MutualTlsTest {
     @Test
     void reportsAnInvalidKeyInOneLine() throws IOException {
         Path broken = Files.writeString(directory.resolve("broken.pem"), "not a key");
-        CellConfig config = plain.withTls(new Tls(members.certificate(), broken, members.authority()));
+        CellConfig config = withTls(new Tls(members.certificate(), broken, members.authority()));
         String message = String.valueOf(assertThrows(
                         ConfigException.class, () -> ReplicaBus.open(config, 1, new Incarnation(1, 7)))
                 .getMessage());

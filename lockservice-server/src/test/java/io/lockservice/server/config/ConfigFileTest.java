@@ -561,6 +561,14 @@ class ConfigFileTest {
     }
 
     @Test
+    void tlsHasTwoEngines() {
+        CellConfig config = read(MINIMAL + "tls: {engine: boringssl}\n");
+        assertTrue(Objects.requireNonNull(config.tls()).of(2).boringSsl());
+        assertTrue(problem(MINIMAL + "tls: {engine: openssl}\n")
+                .contains("tls.engine: 'openssl' is not allowed; choose jdk or boringssl"));
+    }
+
+    @Test
     void onlyTheDefaultForWithdrawnCertificatesMayBeMissing() {
         CellConfig.Tls usual = Objects.requireNonNull(
                 read(MINIMAL + "tls: {authority: 'pki/{id}/a.pem'}\n").tls());

@@ -17,6 +17,7 @@ import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.security.HostNames;
+import io.lockservice.server.sockets.TestPorts;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -301,7 +302,7 @@ final class CellResourceTest extends ResourceTest {
                 HttpSettings.Timeouts.DEFAULT,
                 null,
                 Networks.NONE);
-        Vertx vertx = Vertx.vertx();
+        Vertx vertx = TestPorts.vertx();
         try {
             var start = new HttpApi(same, server.admission(), server.metrics(), HttpApiFixture.services(vertx))
                     .start(vertx)

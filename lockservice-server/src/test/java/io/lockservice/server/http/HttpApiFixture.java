@@ -16,6 +16,7 @@ import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.HostNames;
 import io.lockservice.server.security.Identity;
+import io.lockservice.server.sockets.TestPorts;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;
@@ -38,7 +39,7 @@ final class HttpApiFixture implements AutoCloseable {
     /** What the metrics read, and their clock. */
     final ScriptedSources sources = new ScriptedSources();
 
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = TestPorts.vertx();
     private final ReplicaMetrics metrics = new ReplicaMetrics(CELL, 1, Path.of("."), sources.sources());
     private final Admission admission;
     private final HttpApi server;

@@ -4,8 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.LogLines;
+import io.lockservice.server.config.ConfigException;
+import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.PortTls;
+import io.lockservice.server.sockets.TestPorts;
+import io.netty.handler.ssl.OpenSslContext;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -20,23 +26,35 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that tells each client its name. */
 @Timeout(60)
+@ParameterizedClass
+@ValueSource(strings = {"jdk", "boringssl"})
 class HttpsPortTest {
     private static final String TO_PLAIN_HTTP = "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n";
 
@@ -46,22 +64,22 @@ class HttpsPortTest {
     Path directory = Path.of("");
 
     private final TestAuthority authority = new TestAuthority("authority");
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = TestPorts.vertx();
     private @Nullable HttpServer server;
     private @Nullable ReplicaTls tls;
+
+    @Parameter
+    String engine = "";
 
     @BeforeEach
     void start() throws Exception {
         HttpServerOptions options = new HttpServerOptions().setHost("127.0.0.1").setPort(0);
-        tls = ReplicaTls.open(authority.replicas(directory, true, 1), 1);
-        tls.secure(options, TO_PLAIN_HTTP.getBytes(StandardCharsets.US_ASCII), MAX_HANDSHAKES);
-        server = vertx.createHttpServer(options)
+        tls = ReplicaTls.open(TestAuthority.withEngine(authority.replicas(directory, true, 1), engine), 1);
+        PortTls port = new PortTls(tls::forClients, TO_PLAIN_HTTP, MAX_HANDSHAKES, true, (address, why) -> {});
+        HttpServer opening = vertx.createHttpServer(options)
                 .requestHandler(request -> request.response()
-                        .end("you are " + CommonName.ofPeer(request.connection().sslSession())))
-                .listen()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get(20, TimeUnit.SECONDS);
+                        .end("you are " + CommonName.ofPeer(ClientSockets.tlsOf(request.connection()))));
+        server = TestPorts.onLoop(vertx, () -> ClientSockets.listen(opening::listen, 1 << 16, port));
     }
 
     @AfterEach
@@ -80,6 +98,47 @@ class HttpsPortTest {
         assertEquals("you are operator", ask(client));
         HttpClient older = client(authority.sign("guest"), "TLSv1.2");
         assertEquals("you are guest", ask(older));
+    }
+
+    @Test
+    void theEngineIsTheChosenOneOnLinux() {
+        boolean isBoring =
+                engine.equals("boringssl") && System.getProperty("os.name").equals("Linux");
+        assertEquals(isBoring, Objects.requireNonNull(tls).forClients() instanceof OpenSslContext);
+    }
+
+    /** This is why BoringSSL is not the default. */
+    @Test
+    void onlyTheJdkKnowsEveryKindOfKey() throws Exception {
+        KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        boolean isBoring = Objects.requireNonNull(tls).forClients() instanceof OpenSslContext;
+        assertEquals(isBoring ? "you are null" : "you are guest", ask(authority.sign("guest", keys)));
+
+        authority.sign("replica-1", keys).write(directory, "replica-1");
+        if (engine.equals("boringssl")) {
+            assertTrue(
+                    assertThrows(ConfigException.class, tls::reload).toString().contains("remove tls.engine"));
+        } else {
+            tls.reload();
+        }
+        assertEquals("you are guest", ask(authority.sign("guest")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
+    void aResumedSessionKeepsItsName(String protocol) throws Exception {
+        SSLContext client = authority.trustedBy(authority.sign("operator"));
+        Set<Long> sessions = new HashSet<>();
+        for (int i = 0; i < 3; i++) {
+            try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port())) {
+                socket.setEnabledProtocols(new String[] {protocol});
+                socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+                assertTrue(reply.endsWith("you are operator"), reply);
+                sessions.add(socket.getSession().getCreationTime());
+            }
+        }
+        assertEquals(1, sessions.size());
     }
 
     /** The other authority has the same name. Otherwise a Java client would not send its certificate. */

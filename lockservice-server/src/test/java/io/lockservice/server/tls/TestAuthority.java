@@ -111,6 +111,12 @@ public final class TestAuthority {
         return sign(new X500Principal(subject), keys(), from, until);
     }
 
+    /** A certificate for a key of any kind. */
+    public Owner sign(String commonName, KeyPair keys) {
+        Instant now = Instant.now();
+        return sign(new X500Principal("CN=" + commonName), keys, now.minus(HOUR), now.plus(HOUR));
+    }
+
     /** Another certificate for the same name and key. */
     public Owner renew(Owner owner) {
         X509Certificate former = owner.certificate();
@@ -142,6 +148,17 @@ public final class TestAuthority {
         }
         return new Tls(
                 directory.resolve("replica-{id}.pem"), directory.resolve("replica-{id}.key"), write(directory), http);
+    }
+
+    /** The same files, with a value of {@code tls.engine}. */
+    public static Tls withEngine(Tls files, String engine) {
+        return new Tls(
+                files.certificate(),
+                files.key(),
+                files.authority(),
+                files.http(),
+                files.withdrawn(),
+                engine.equals("boringssl"));
     }
 
     /** Writes the certificate of the authority. */

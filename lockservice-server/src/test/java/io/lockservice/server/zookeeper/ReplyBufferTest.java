@@ -34,6 +34,7 @@ final class ReplyBufferTest {
         ReplyBuffer out = new ReplyBuffer(
                 PortFixture.port(vertx, replica),
                 socket(),
+                false,
                 PortFixture.caller(replica, "10.0.0.7:1"),
                 () -> {},
                 ends::add);
@@ -54,9 +55,6 @@ final class ReplyBufferTest {
     private NetSocket socket() {
         return (NetSocket) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {NetSocket.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("isSsl")) {
-                        return false;
-                    }
                     written.appendBuffer((Buffer) arguments[0]);
                     Promise<Void> write = Promise.promise();
                     writes.add(write);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockservice.api.Reply;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.SessionOrigin;
+import io.lockservice.server.sockets.TestPorts;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;
 import io.lockservice.settings.Settings;
@@ -27,7 +28,7 @@ final class ZooKeeperPortTest {
     private static final int TIMEOUT_MS = 600_000;
     private static final int PING_XID = -2;
 
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = TestPorts.vertx();
     private final Context loop = vertx.getOrCreateContext();
     private final ScriptedReplica replica = new ScriptedReplica();
 

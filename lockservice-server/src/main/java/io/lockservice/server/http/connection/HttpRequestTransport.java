@@ -11,6 +11,7 @@ import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.ReplyStream;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Identity;
+import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.tls.CommonName;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
@@ -285,7 +286,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     }
 
     private boolean reliesOnCertificate() {
-        @Nullable SSLSession session = request.sslSession();
+        @Nullable SSLSession session = ClientSockets.tlsOf(request.connection());
         return session != null
                 && !request.headers().contains(HttpHeaders.AUTHORIZATION)
                 && !CommonName.chainOfPeer(session).isEmpty();

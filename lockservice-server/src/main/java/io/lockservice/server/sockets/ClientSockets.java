@@ -1,0 +1,109 @@
+package io.lockservice.server.sockets;
+
+import io.lockservice.check.Check;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.IoHandlerFactory;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** Moves the sockets of a port from the replica's loop to socket loops, which end with their Vert.x instance. */
+public final class ClientSockets {
+    /** The replica's loop could not keep more of them busy. */
+    private static final int MOST_LOOPS = 8;
+
+    private final int loopCount;
+    private final IoHandlerFactory sockets;
+
+    /** Takes over the server that this thread is opening. Vert.x has no other way to tell the transport which server that is. */
+    private final ThreadLocal<@Nullable Consumer<ServerBootstrap>> opening = new ThreadLocal<>();
+
+    private List<SocketLoop> loops = List.of();
+
+    ClientSockets(int loopCount, IoHandlerFactory sockets) {
+        this.loopCount = loopCount;
+        this.sockets = sockets;
+    }
+
+    /**
+     * One loop for every two cores, unless the system property says otherwise. On a small machine it is 0, because the wake-ups would cost
+     * more than they save. Ports with TLS get one all the same.
+     */
+    public static int loopsOfThisMachine() {
+        int cores = Runtime.getRuntime().availableProcessors();
+        return Integer.getInteger("lockservice.socketLoops", cores <= 2 ? 0 : cores / 2);
+    }
+
+    /**
+     * Opens a port. Call it on the replica's loop, whose Vert.x has a {@link SocketTransport}. Close the server if this fails.
+     *
+     * @param listen opens a server that has no TLS of its own
+     * @param readBytes the most that one connection reads at a time
+     * @param tls null for no TLS
+     */
+    public static <T> Future<T> listen(Supplier<Future<T>> listen, int readBytes, @Nullable PortTls tls) {
+        ContextInternal replica = (ContextInternal) Check.present(Vertx.currentContext(), "an event loop");
+        ClientSockets clients = ((SocketTransport) replica.owner().transport()).clients();
+        if (tls == null && clients.loopCount <= 0) {
+            return listen.get();
+        }
+        List<SocketLoop> loops = clients.loops(replica);
+        clients.opening.set(server -> server.handler(new PortListener(server.config(), loops, readBytes, tls)));
+        try {
+            Future<T> listening = listen.get();
+            // Otherwise the port would serve without TLS.
+            return clients.opening.get() == null
+                    ? listening
+                    : Future.failedFuture("the port is in use, or the Vert.x on the class path does not fit");
+        } finally {
+            clients.opening.remove();
+        }
+    }
+
+    void configure(ServerBootstrap server) {
+        Consumer<ServerBootstrap> port = opening.get();
+        opening.remove();
+        if (port != null) {
+            port.accept(server);
+        }
+    }
+
+    private List<SocketLoop> loops(ContextInternal replica) {
+        if (loops.isEmpty()) {
+            loops = IntStream.range(0, Math.max(1, Math.min(MOST_LOOPS, loopCount)))
+                    .mapToObj(number -> SocketLoop.open(number, sockets, replica.nettyEventLoop()))
+                    .toList();
+            replica.owner()
+                    .addCloseHook(closed -> replica.nettyEventLoop()
+                            .execute(() -> Future.join(loops.stream()
+                                            .map(SocketLoop::close)
+                                            .toList())
+                                    .<Void>mapEmpty()
+                                    .onComplete(closed)));
+        }
+        return loops;
+    }
+
+    /** The TLS session of a connection, or null if it has none. Vert.x does not know it. */
+    public static @Nullable SSLSession tlsOf(HttpConnection connection) {
+        return sessionOf(connection);
+    }
+
+    /** The same for a connection of another protocol. */
+    public static @Nullable SSLSession tlsOf(NetSocket connection) {
+        return sessionOf(connection);
+    }
+
+    private static @Nullable SSLSession sessionOf(Object connection) {
+        return connection instanceof ConnectionBase base && base.channel() instanceof PortEnd end ? end.tls() : null;
+    }
+}

@@ -1,0 +1,81 @@
+package io.lockservice.server.sockets;
+
+import io.lockservice.check.Check;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadEventLoop;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One direction of the boundary between a socket loop and the replica's loop. Tasks cross in order and in batches, so that many requests
+ * or replies cost one wake-up.
+ */
+final class Crossing {
+    private static final Logger LOG = System.getLogger(Crossing.class.getName());
+
+    private final EventLoop from;
+    private final SingleThreadEventLoop to;
+    private final Queue<List<Runnable>> batches = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isPlanned = new AtomicBoolean();
+
+    /** Only {@link #from} uses this. */
+    private List<Runnable> gathered = new ArrayList<>();
+
+    Crossing(EventLoop from, EventLoop to) {
+        this.from = from;
+        this.to = (SingleThreadEventLoop) to;
+    }
+
+    /** Lets the other loop run {@code task}. Fails on any thread but that of the sending loop. */
+    void add(Runnable task) {
+        Check.that(from.inEventLoop(), "each end of a connection stays on its own event loop");
+        gathered.add(task);
+        if (gathered.size() == 1) {
+            from.execute(this::send);
+        }
+    }
+
+    private void send() {
+        batches.add(gathered);
+        gathered = new ArrayList<>();
+        plan();
+    }
+
+    private void plan() {
+        try {
+            if (!batches.isEmpty() && isPlanned.compareAndSet(false, true)) {
+                to.execute(this::runBatches);
+            }
+        } catch (RejectedExecutionException stopped) {
+            // The other loop has ended, with all its connections.
+            batches.clear();
+        }
+    }
+
+    /** Later batches wait for the next iteration. Otherwise busy clients could keep a replica from reading the sockets of its peers. */
+    private void runBatches() {
+        for (int left = batches.size(); left > 0; left--) {
+            batches.remove().forEach(Crossing::run);
+        }
+        if (!to.isShutdown()) {
+            to.executeAfterEventLoopIteration(() -> {
+                isPlanned.set(false);
+                plan();
+            });
+        }
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error failure) {
+            LOG.log(Level.ERROR, "unexpected failure on the connection of a client", failure);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.lockservice.server.sockets;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.AbstractChannel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelMetadata;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelConfig;
+import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.util.ReferenceCountUtil;
+import java.net.SocketAddress;
+import java.nio.channels.AlreadyBoundException;
+import java.nio.channels.AlreadyConnectedException;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a port has in place of a client's socket. It behaves like a socket with small buffers: the {@link SocketEnd} stops reading when the
+ * port does, and writes stay incomplete while the client does not read. So the limits of the ports need not know of the other thread.
+ *
+ * <p>Threading: the replica's loop, unless a method says otherwise.
+ */
+final class PortEnd extends AbstractChannel {
+    /** The socket is not read while this much is on its way to the port. */
+    private static final int UNREAD_BYTES = 4 << 10;
+
+    /** Writes complete at once while no more than this is on its way to the socket. A usual reply then crosses only one way. */
+    private static final int UNWRITTEN_BYTES = 32 << 10;
+
+    /** With {@link #UNWRITTEN_BYTES}, this adds up to the 64 KiB after which a channel of Netty is full. */
+    private static final WriteBufferWaterMark FULL = new WriteBufferWaterMark(16 << 10, 32 << 10);
+
+    /** What each buffer counts beside its bytes. */
+    private static final int BUFFER_BYTES = 256;
+
+    private static final ChannelMetadata METADATA = new ChannelMetadata(false);
+
+    private final SocketEnd socket;
+    private final SocketLoop loop;
+    private final SocketAddress local;
+    private final SocketAddress remote;
+    private final @Nullable SSLSession tls;
+    private final AtomicInteger unreadBytes = new AtomicInteger();
+    private final AtomicInteger unwrittenBytes = new AtomicInteger();
+    private final ChannelConfig config = new DefaultChannelConfig(this) {
+        @Override
+        protected void autoReadCleared() {
+            passOnPause();
+        }
+    }.setWriteBufferWaterMark(FULL);
+
+    private volatile boolean isOpen = true;
+    private volatile boolean isPaused;
+
+    /** How many writes at the head of Netty's outbound buffer have crossed and wait for the socket. */
+    private int awaitedWrites;
+
+    PortEnd(SocketEnd socket, SocketLoop loop, SocketAddress local, SocketAddress remote, @Nullable SSLSession tls) {
+        super(null);
+        this.socket = socket;
+        this.loop = loop;
+        this.local = local;
+        this.remote = remote;
+        this.tls = tls;
+    }
+
+    /** Null without TLS. Any thread may call this. */
+    @Nullable
+    SSLSession tls() {
+        return tls;
+    }
+
+    // Reading
+
+    /** The socket loop asks this before it reads on. */
+    boolean wantsBytes() {
+        return isOpen && !isPaused && unreadBytes.get() < UNREAD_BYTES;
+    }
+
+    /** The socket loop calls this with what it has read. */
+    void receive(ByteBuf bytes) {
+        int size = BUFFER_BYTES + bytes.readableBytes();
+        unreadBytes.addAndGet(size);
+        loop.unreadBytes().addAndGet(size);
+        loop.toPorts().add(() -> deliver(bytes, size));
+    }
+
+    private void deliver(ByteBuf bytes, int size) {
+        if (isOpen) {
+            pipeline().fireChannelRead(bytes).fireChannelReadComplete();
+        } else {
+            bytes.release();
+        }
+        loop.unreadBytes().addAndGet(-size);
+        if (unreadBytes.getAndAdd(-size) >= UNREAD_BYTES) {
+            loop.toSockets().add(socket::adjustReading);
+        }
+    }
+
+    @Override
+    protected void doBeginRead() {
+        passOnPause();
+    }
+
+    private void passOnPause() {
+        boolean pauses = !config.isAutoRead();
+        if (pauses != isPaused) {
+            isPaused = pauses;
+            loop.toSockets().add(socket::adjustReading);
+        }
+    }
+
+    // Writing
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer writes) throws Exception {
+        // A completed write may add the next one, or close the channel.
+        while (awaitedWrites == 0
+                && writes.current() instanceof ByteBuf bytes
+                && unwrittenBytes.get() + bytes.readableBytes() <= UNWRITTEN_BYTES) {
+            int size = BUFFER_BYTES + bytes.readableBytes();
+            unwrittenBytes.addAndGet(size);
+            pass(bytes, () -> unwrittenBytes.addAndGet(-size));
+            writes.remove();
+        }
+        if (writes.size() > awaitedWrites) {
+            AtomicInteger place = new AtomicInteger();
+            writes.forEachFlushedMessage(message -> {
+                if (place.getAndIncrement() == awaitedWrites) {
+                    awaitedWrites++;
+                    pass(message, () -> loop.toPorts().add(() -> completeOldest(writes)));
+                }
+                return true;
+            });
+        }
+        loop.toSockets().add(socket::flush);
+    }
+
+    private void pass(Object message, Runnable written) {
+        ReferenceCountUtil.retain(message);
+        loop.toSockets().add(() -> socket.write(message, written));
+    }
+
+    private void completeOldest(ChannelOutboundBuffer writes) {
+        awaitedWrites--;
+        writes.remove();
+    }
+
+    // Closing
+
+    /** The client has left, or the socket has failed with {@code cause}. */
+    void ended(@Nullable Throwable cause) {
+        if (isOpen && cause != null) {
+            pipeline().fireExceptionCaught(cause);
+        }
+        if (isOpen) {
+            unsafe().close(unsafe().voidPromise());
+        }
+    }
+
+    /** A port that does not wait for its writes wants their memory back. */
+    @Override
+    protected void doClose() {
+        isOpen = false;
+        loop.toSockets().add(awaitedWrites > 0 ? socket::cutOff : socket::close);
+    }
+
+    // What else Netty asks of a channel
+
+    @Override
+    public ChannelConfig config() {
+        return config;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return isOpen;
+    }
+
+    @Override
+    public boolean isActive() {
+        return isOpen;
+    }
+
+    @Override
+    public ChannelMetadata metadata() {
+        return METADATA;
+    }
+
+    @Override
+    protected boolean isCompatible(EventLoop eventLoop) {
+        return true;
+    }
+
+    @Override
+    protected SocketAddress localAddress0() {
+        return local;
+    }
+
+    @Override
+    protected SocketAddress remoteAddress0() {
+        return remote;
+    }
+
+    @Override
+    protected void doBind(SocketAddress address) {
+        throw new AlreadyBoundException();
+    }
+
+    @Override
+    protected void doDisconnect() {
+        doClose();
+    }
+
+    @Override
+    protected AbstractUnsafe newUnsafe() {
+        return new AbstractUnsafe() {
+            @Override
+            public void connect(SocketAddress to, SocketAddress from, ChannelPromise promise) {
+                safeSetFailure(promise, new AlreadyConnectedException());
+            }
+        };
+    }
+}

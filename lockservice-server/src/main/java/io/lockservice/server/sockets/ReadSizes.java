@@ -1,0 +1,32 @@
+package io.lockservice.server.sockets;
+
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+
+/**
+ * How much a socket reads in one iteration of its loop. The size grows while a client sends much. It is small while the replica's loop is
+ * behind, so that large requests wait in the operating system and keep-alives still pass.
+ */
+final class ReadSizes extends DefaultMaxMessagesRecvByteBufAllocator {
+    private static final int LEAST_BYTES = 2 << 10;
+    private static final int BEHIND_BYTES = 1 << 20;
+
+    private final SocketLoop loop;
+    private final int mostBytes;
+
+    ReadSizes(SocketLoop loop, int mostBytes) {
+        this.loop = loop;
+        this.mostBytes = mostBytes;
+    }
+
+    @Override
+    public ExtendedHandle newHandle() {
+        return new MaxMessageHandle() {
+            @Override
+            public int guess() {
+                return loop.unreadBytes().get() > BEHIND_BYTES
+                        ? LEAST_BYTES
+                        : Math.max(LEAST_BYTES, Math.min(mostBytes, 4 * lastBytesRead()));
+            }
+        };
+    }
+}

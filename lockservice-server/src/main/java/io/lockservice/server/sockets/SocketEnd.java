@@ -1,0 +1,143 @@
+package io.lockservice.server.sockets;
+
+import io.lockservice.check.Check;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.FileRegion;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes what a socket receives to its {@link PortEnd}, and writes what that sends.
+ *
+ * <p>Threading: the socket loop.
+ */
+final class SocketEnd extends ChannelInboundHandlerAdapter {
+    /** How long a client may take for the last bytes of a closed connection, if the operating system has no room for them. */
+    private static final long LINGER_SECONDS = 30;
+
+    private final Channel socket;
+    private final SocketLoop loop;
+
+    /** Null during the handshake. */
+    private @Nullable PortEnd port;
+
+    SocketEnd(Channel socket, SocketLoop loop) {
+        this.socket = socket;
+        this.loop = loop;
+    }
+
+    /** Creates the other end, which {@code server} gets on the replica's loop. {@code tls} is null without TLS. */
+    void open(@Nullable SSLSession tls, Consumer<PortEnd> server) {
+        // A client such as nc ends its direction after the request, and still expects the reply.
+        socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        PortEnd opened = new PortEnd(this, loop, socket.localAddress(), socket.remoteAddress(), tls);
+        opened.config().setAllocator(socket.alloc());
+        port = opened;
+        loop.toPorts().add(() -> server.accept(opened));
+    }
+
+    private PortEnd port() {
+        return Check.present(port, "a finished handshake");
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+        port().receive((ByteBuf) bytes);
+        adjustReading();
+    }
+
+    void adjustReading() {
+        socket.config().setAutoRead(port().wantsBytes());
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            ended(null);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        ended(null);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        ended(cause);
+        ChannelFuture unused = socket.close();
+    }
+
+    private void ended(@Nullable Throwable cause) {
+        PortEnd open = port;
+        if (open != null) {
+            loop.toPorts().add(() -> open.ended(cause));
+        }
+    }
+
+    /** {@code written} runs once the operating system has the message. A write that fails ends the connection instead. */
+    void write(Object message, Runnable written) {
+        try {
+            socket.write(port().tls() != null && message instanceof FileRegion part ? read(part) : message)
+                    .addListener(outcome -> {
+                        if (outcome.isSuccess()) {
+                            written.run();
+                        } else {
+                            cutOff();
+                        }
+                    });
+        } catch (IOException unreadable) {
+            socket.pipeline().fireExceptionCaught(unreadable);
+        }
+    }
+
+    /** Vert.x does not see the TLS, so it expects the operating system to send a file. It passes a megabyte at a time. */
+    private static ByteBuf read(FileRegion part) throws IOException {
+        ByteBuf bytes = Unpooled.buffer(Math.toIntExact(part.count()));
+        try (WritableByteChannel into = Channels.newChannel(new ByteBufOutputStream(bytes))) {
+            while (part.transferred() < part.count()) {
+                if (part.transferTo(into, part.transferred()) <= 0) {
+                    throw new EOFException("the file has become shorter");
+                }
+            }
+            return bytes;
+        } finally {
+            part.release();
+        }
+    }
+
+    void flush() {
+        socket.flush();
+    }
+
+    /** Closes the socket after all that was written. */
+    void close() {
+        socket.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        if (socket.isOpen()) {
+            var late = loop.thread().schedule(this::cutOff, LINGER_SECONDS, TimeUnit.SECONDS);
+            socket.closeFuture().addListener(closed -> late.cancel(false));
+        }
+    }
+
+    /** Closes the socket now. TLS would first wait until the client has read everything. */
+    void cutOff() {
+        if (socket.isOpen()) {
+            ChannelFuture unused = socket.pipeline().firstContext().close();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.lockservice.server.sockets;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One thread for sockets, and what its connections share.
+ *
+ * @param unreadBytes what all its connections have received and their ports have not got yet
+ */
+record SocketLoop(
+        EventLoop thread, Crossing toPorts, Crossing toSockets, HandshakeQueue handshakes, AtomicLong unreadBytes) {
+    static SocketLoop open(int number, IoHandlerFactory sockets, EventLoop replica) {
+        EventLoop thread = new SingleThreadIoEventLoop(null, named("lockservice-sockets-" + number), sockets);
+        return new SocketLoop(
+                thread,
+                new Crossing(thread, replica),
+                new Crossing(replica, thread),
+                new HandshakeQueue(thread, named("lockservice-handshakes-" + number)),
+                new AtomicLong());
+    }
+
+    private static ThreadFactory named(String name) {
+        return task -> new FastThreadLocalThread(task, name);
+    }
+
+    /** Writes the last replies, closes all sockets and ends the threads. Call it on the replica's loop. */
+    Future<Void> close() {
+        Promise<Void> ended = Promise.promise();
+        toSockets.add(() -> thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(done -> {
+            handshakes.close();
+            ended.complete();
+        }));
+        return ended.future();
+    }
+}

@@ -1,0 +1,161 @@
+package io.lockservice.server.sockets;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The TLS handshake of one connection. It holds the client's bytes until their turn in the {@link HandshakeQueue}.
+ *
+ * <p>Threading: the socket loop.
+ */
+final class TlsHandshake extends ChannelInboundHandlerAdapter {
+    /** A client has this long for its first byte, and again for its handshake. The wait for its first turn does not count. */
+    private static final long TIMEOUT_MS = 10_000;
+
+    /** Reading goes on up to this size, so that a client that gives up is noticed before its turn. */
+    private static final int HELD_BYTES = 4 << 10;
+
+    private final Channel socket;
+    private final SocketLoop loop;
+    private final PortTls port;
+    private final Semaphore places;
+    private final boolean hasPlace;
+    private final Consumer<SSLSession> onSuccess;
+    private final String address;
+    private final Runnable step = this::step;
+    private @Nullable Future<?> silence;
+    private @Nullable ByteBuf held;
+    private @Nullable SslHandler tls;
+
+    /** Takes one of the {@code places} until the handshake has ended. */
+    TlsHandshake(Channel socket, SocketLoop loop, PortTls port, Semaphore places, Consumer<SSLSession> onSuccess) {
+        this.socket = socket;
+        this.loop = loop;
+        this.port = port;
+        this.places = places;
+        this.hasPlace = places.tryAcquire();
+        this.onSuccess = onSuccess;
+        this.address = socket.remoteAddress() instanceof InetSocketAddress peer
+                ? peer.getHostString() + ":" + peer.getPort()
+                : "";
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (hasPlace) {
+            silence = loop.thread().schedule(() -> socket.close(), TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } else {
+            report("too many connections are in their TLS handshake; raise http.maxConnections");
+            ChannelFuture unused = socket.close();
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        loop.handshakes().remove(step);
+        if (silence != null) {
+            silence.cancel(false);
+            places.release();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (held == null) {
+            held = Unpooled.buffer(bytes.readableBytes());
+            loop.handshakes().add(step, tls != null);
+        }
+        held.writeBytes(bytes);
+        bytes.release();
+        if (held.readableBytes() >= HELD_BYTES) {
+            socket.config().setAutoRead(false);
+        }
+        if (silence != null) {
+            silence.cancel(false);
+        }
+    }
+
+    /** Netty's handler would answer this event with another read. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {}
+
+    private void step() {
+        ByteBuf bytes = held;
+        held = null;
+        ChannelHandlerContext context = socket.pipeline().context(this);
+        if (bytes == null || context == null || !socket.isActive()) {
+            return;
+        }
+        if (tls == null && isText(bytes.getByte(0))) {
+            report("");
+            socket.writeAndFlush(Unpooled.copiedBuffer(port.toPlainText(), StandardCharsets.UTF_8))
+                    .addListener(ChannelFutureListener.CLOSE);
+            return;
+        }
+        if (tls == null) {
+            tls = begin(context);
+        }
+        socket.config().setAutoRead(true);
+        context.fireChannelRead(bytes).fireChannelReadComplete();
+    }
+
+    /** HTTP and four-letter words start with a letter, TLS with a number that is not a letter. */
+    private static boolean isText(byte first) {
+        return (first >= 'A' && first <= 'Z') || (first >= 'a' && first <= 'z');
+    }
+
+    private SslHandler begin(ChannelHandlerContext context) {
+        SslHandler handler = port.context().get().newHandler(socket.alloc(), loop.handshakes()::compute);
+        handler.setHandshakeTimeoutMillis(TIMEOUT_MS);
+        if (!port.joinsWrites()) {
+            handler.setWrapDataSize(0);
+        }
+        socket.pipeline().addAfter(context.name(), null, handler);
+        // This listener runs before the first decrypted byte passes.
+        handler.handshakeFuture().addListener(ended -> {
+            if (ended.isSuccess()) {
+                onSuccess.accept(handler.engine().getSession());
+                loop.thread().execute(this::leave);
+            } else {
+                report(explain(ended.cause()));
+            }
+        });
+        return handler;
+    }
+
+    /** Passes on the first request, if it has arrived meanwhile. */
+    private void leave() {
+        step();
+        if (socket.isActive()) {
+            socket.pipeline().remove(this);
+        }
+    }
+
+    /** Netty's message about a client without TLS quotes its bytes, which may have a password. */
+    private static String explain(Throwable cause) {
+        return cause instanceof NotSslRecordException
+                ? ""
+                : "its TLS handshake has failed: " + (cause.getMessage() == null ? "it has left" : cause.getMessage())
+                        + "; the client needs a valid certificate of tls.authority, must trust that authority, and must use a host name that is in tls.certificate";
+    }
+
+    private void report(String why) {
+        loop.toPorts().add(() -> port.onFailure().accept(address, why));
+    }
+}

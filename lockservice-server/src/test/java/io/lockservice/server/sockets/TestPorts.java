@@ -1,0 +1,28 @@
+package io.lockservice.server.sockets;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.util.function.Supplier;
+
+/** Opens ports as on a machine with four cores, so that every machine tests the socket loops. */
+public final class TestPorts {
+    private TestPorts() {}
+
+    /** An instance with one event loop, like that of a replica. */
+    public static Vertx vertx() {
+        return Vertx.builder()
+                .with(new VertxOptions().setEventLoopPoolSize(1))
+                .withTransport(new SocketTransport(2))
+                .build();
+    }
+
+    /** Runs {@code work} on the event loop, and waits for its result. */
+    public static <T> T onLoop(Vertx vertx, Supplier<Future<T>> work) {
+        Promise<T> result = Promise.promise();
+        vertx.runOnContext(
+                here -> Future.succeededFuture().compose(now -> work.get()).onComplete(result));
+        return result.future().await();
+    }
+}
