@@ -252,7 +252,7 @@ final class ChannelMessagesTest extends ResourceTest {
                 ChannelClient slow = new ChannelClient(quick.url())) {
             slow.text(
                     "{\"id\":70,\"method\":\"PUT\",\"path\":\"/v1/files/ls/local/x\",\"base64\":\"YQ==\",\"more\":true}");
-            assertEquals("400 bad-request body", slow.reply(70).outcome());
+            assertEquals("503 overloaded", slow.reply(70).outcome());
             slow.text("{\"id\":70,\"base64\":\"YQ==\"}");
             assertEquals("400 bad-request method", slow.reply(70).outcome(), "the request had already ended");
             assertEquals(0, quick.replica.calls());

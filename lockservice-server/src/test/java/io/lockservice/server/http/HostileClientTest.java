@@ -196,8 +196,8 @@ final class HostileClientTest {
             wire.send("PUT " + FILE + " HTTP/1.1\r\nHost: c\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n");
 
             Wire.Response response = wire.read();
-            assertEquals(400, response.status());
-            assertEquals("body", response.json().getString("field"));
+            assertEquals(503, response.status());
+            assertEquals("overloaded", response.json().getString("code"), "it says nothing about earlier attempts");
         }
     }
 

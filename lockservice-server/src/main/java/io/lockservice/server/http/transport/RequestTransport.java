@@ -123,9 +123,11 @@ public interface RequestTransport {
                 new Problem.Limit(limitBytes));
     }
 
-    /** The problem for a body that took longer than {@code timeoutMs} to arrive. */
+    /** The problem for a body that took longer than {@code timeoutMs} to arrive. Clients would take a 400 for the outcome of all attempts. */
     static Problem late(long timeoutMs) {
-        return Problem.badField("body", "the body did not arrive within " + timeoutMs + " ms; send it at once");
+        return new Problem(
+                ProblemCode.OVERLOADED,
+                "the body did not arrive within " + timeoutMs + " ms; this attempt did nothing, send it again");
     }
 
     /**

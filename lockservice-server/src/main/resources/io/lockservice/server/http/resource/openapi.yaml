@@ -24,7 +24,7 @@ info:
       `EventSource` gives up after any other status.
     - **Browsers**: a write whose `Origin` does not match its `Host` gets `403`.
     - **Limits**: the request line has at most 64 KiB, and all headers 16 KiB. A connection is closed if a body or its first request takes
-      over 30 s, or if it is idle for 150 s.
+      over 30 s, or if it is idle for 150 s. A late body gets `503 overloaded`, also on a channel.
     - Fields that end in `Ms` are milliseconds.
   license:
     name: Apache-2.0
