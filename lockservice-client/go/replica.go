@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"reflect"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,8 @@ type replica struct {
 	transport *http.Transport
 	// heard is when it has last answered anything.
 	heard atomic.Pointer[time.Time]
+	// resuming has the TLS session. Go finds one by the host alone, so replicas cannot share a cache.
+	resuming atomic.Pointer[tls.Config]
 }
 
 // An attempt is one request to one replica. The fields from response on are set when it has ended.
@@ -73,7 +76,20 @@ func (r *replica) dial(ctx context.Context, network, address string) (net.Conn, 
 		// The files may not match while somebody replaces them, but these have never worked.
 		return nil, err
 	}
-	return (&tls.Dialer{NetDialer: dialer, Config: config}).Dial(network, address)
+	return (&tls.Dialer{NetDialer: dialer, Config: r.withSession(config)}).Dial(network, address)
+}
+
+// withSession resumes only a TLS session that was made with the same certificates.
+func (r *replica) withSession(config *tls.Config) *tls.Config {
+	last := r.resuming.Load()
+	if last != nil && last.RootCAs.Equal(config.RootCAs) && (len(config.Certificates) == 0 ||
+		reflect.DeepEqual(last.Certificates[0].Certificate, config.Certificates[0].Certificate)) {
+		return last
+	}
+	config = config.Clone()
+	config.ClientSessionCache = tls.NewLRUClientSessionCache(1)
+	r.resuming.Store(config)
+	return config
 }
 
 // send makes the attempt, with a request that it may change.

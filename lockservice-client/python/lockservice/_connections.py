@@ -6,6 +6,7 @@ import http.client
 import os
 import selectors
 import socket
+import ssl
 from collections import deque
 from collections.abc import Generator
 from contextlib import suppress
@@ -54,6 +55,7 @@ class Connections:
         self.silence = Stopwatch()
         self._identity = identity
         self._idle: deque[tuple[http.client.HTTPConnection, Stopwatch, int]] = deque()
+        self._resumable: dict[ssl.SSLContext, ssl.SSLSession] = {}
         self._is_closed = False
 
     def exchange(
@@ -61,7 +63,8 @@ class Connections:
     ) -> Generator[None, None, tuple[int, http.client.HTTPMessage, bytes]]:
         """Yields before it may wait for long. Only the rest needs a thread, which doubles the cost of a call."""
         connection = self._take(_IDLE_SECONDS)
-        is_quick = connection is not None and attempt.brief > 0 and len(body or b"") <= _SMALL_BYTES
+        is_new = connection is None
+        is_quick = not is_new and attempt.brief > 0 and len(body or b"") <= _SMALL_BYTES
         if not is_quick:
             yield
         connection = connection or self._connect(attempt.left())
@@ -80,6 +83,9 @@ class Connections:
                 line.settimeout(attempt.left())
                 yield
             with connection.getresponse() as reply:
+                # The ticket comes after the handshake, but before the first reply.
+                if is_new and isinstance(line, ssl.SSLSocket) and (session := line.session):
+                    self._resumable = {line.context: session}
                 if reply.length is None or reply.length > _SMALL_BYTES:
                     line.settimeout(attempt.left())
                     yield
@@ -121,14 +127,17 @@ class Connections:
 
     def _connect(self, timeout: float) -> http.client.HTTPConnection:
         tls, host, port = self.address
+        # HTTPSConnection cannot resume a session. This one must never connect by itself, which would be without TLS.
+        connection = http.client.HTTPConnection(host, port, timeout=timeout)
+        connection.auto_open, connection.default_port = 0, 443 if tls else 80
         try:
-            connection = (
-                http.client.HTTPSConnection(host, port, timeout=timeout, context=self._identity.tls())
-                if tls
-                else http.client.HTTPConnection(host, port, timeout=timeout)
-            )
             connection.connect()
+            if tls:
+                context = self._identity.tls()
+                session = self._resumable.get(context)
+                connection.sock = context.wrap_socket(connection.sock, server_hostname=host, session=session)
         except OSError as error:
+            connection.close()
             raise NotSent(str(error)) from error
         return connection
 

@@ -71,7 +71,7 @@ class Identity:
         self._key = key or (certificate and Path(certificate).with_suffix(".key"))
         if not token and not token_file:
             token, token_file = _variable("BEARER_TOKEN"), _variable("BEARER_TOKEN_FILE")
-        self._context: ssl.SSLContext | None = None
+        self._tls: tuple[ssl.SSLContext, list[bytes]] | None = None
         self._token_file = token_file
         self._token = self._read_token() if token_file else token and _checked(token, "the token")
 
@@ -87,7 +87,14 @@ class Identity:
         return self._token
 
     def tls(self) -> ssl.SSLContext:
-        files = str(self._authority)
+        """The context stays the same until a file changes, because only it can resume its TLS sessions."""
+        files, last = str(self._authority), self._tls
+        contents: list[bytes] = []
+        with suppress(OSError):
+            names = (self._authority, self._certificate, self._certificate and self._key)
+            contents = [Path(each).read_bytes() for each in names if each]
+        if last and last[1] == contents:
+            return last[0]
         try:
             context = ssl.create_default_context(cafile=self._authority and os.fspath(self._authority))
             if self._certificate:
@@ -95,11 +102,11 @@ class Identity:
                 # Without a password, OpenSSL would ask for one at the terminal.
                 context.load_cert_chain(self._certificate, self._key, password="")
         except OSError as error:
-            if self._context:
+            if last:
                 # The files may not match while somebody replaces them.
-                return self._context
+                return last[0]
             raise OSError(f"cannot use {files}; give readable PEM files without a password: {error}") from error
-        self._context = context
+        self._tls = (context, contents)
         return context
 
 

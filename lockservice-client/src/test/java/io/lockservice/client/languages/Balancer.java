@@ -9,10 +9,14 @@ import io.vertx.core.net.NetSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /** One address whose TCP connections go to several replicas in turn. Unlike a {@link Relay}, it carries channels. */
 final class Balancer implements AutoCloseable {
+    /** The extension pre_shared_key, with which a server of TLS 1.3 agrees to resume a session. */
+    private static final String RESUMES = "002900020000";
+
     private final Vertx vertx = Vertx.vertx();
     private final NetClient client = vertx.createNetClient();
     private final List<NetSocket> connections = new ArrayList<>();
@@ -20,6 +24,7 @@ final class Balancer implements AutoCloseable {
     private List<String> urls;
     private int accepted;
     private volatile long delayMs;
+    private volatile boolean hasResumed;
 
     Balancer(String... replicas) {
         urls = List.of(replicas);
@@ -33,6 +38,10 @@ final class Balancer implements AutoCloseable {
     /** How many connections it has accepted so far. */
     synchronized int accepted() {
         return accepted;
+    }
+
+    boolean hasResumedTls() {
+        return hasResumed;
     }
 
     /** On new connections, each byte of the replicas comes late by this time. */
@@ -66,7 +75,13 @@ final class Balancer implements AutoCloseable {
     /** Timers with the same delay fire in the order in which they were set. */
     private void carry(NetSocket from, NetSocket to, long lateMs) {
         if (lateMs == 0) {
-            from.pipeTo(to);
+            from.handler(bytes -> {
+                if (HexFormat.of().formatHex(bytes.getBytes()).contains(RESUMES)) {
+                    hasResumed = true;
+                }
+                to.write(bytes);
+            });
+            from.endHandler(ended -> to.close());
         } else {
             from.handler(bytes -> vertx.setTimer(lateMs, due -> to.write(bytes)));
             from.closeHandler(closed -> vertx.setTimer(lateMs, due -> to.close()));

@@ -106,6 +106,40 @@ class SecuredScenariosTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"PYTHON", "GO", "NODE", "JAVA"})
+    void aClientResumesItsTlsSessionUntilItHasAnotherCertificate(Language language, @TempDir Path directory)
+            throws Exception {
+        Map<String, String> variables = new HashMap<>(cell.withCertificate());
+        Path issued = Path.of(variables.getOrDefault("LOCKSERVICE_CERTIFICATE", ""));
+        Path certificate = Files.copy(issued, directory.resolve("own.pem"));
+        Path key = Files.copy(issued.resolveSibling("app.key"), directory.resolve("own.key"));
+        try (Balancer line = new Balancer(cell.url())) {
+            variables.put("LOCKSERVICE_CERTIFICATE", certificate.toString());
+            variables.put("LOCKSERVICE_CELL", line.url().replace("http:", "https:"));
+            try (Driver driver =
+                    new Driver(language, language.sources(), new Driver.Settings(LEASE, TIMEOUT, variables))) {
+                driver.askUntil(
+                        who -> {
+                            line.leadTo(cell.url());
+                            return line.hasResumedTls() && who.contains("\"principal\":\"app\"");
+                        },
+                        "get",
+                        "/v1/whoami");
+                Files.write(key, Files.readAllBytes(issued.resolveSibling("operator.key")));
+                Files.write(certificate, Files.readAllBytes(issued.resolveSibling("operator.pem")));
+                // Java reads its files in the background.
+                driver.askUntil(
+                        who -> {
+                            line.leadTo(cell.url());
+                            return who.contains("\"principal\":\"operator\"");
+                        },
+                        "get",
+                        "/v1/whoami");
+            }
+        }
+    }
+
     @Test
     void aCertificateOfAnUnknownAuthorityIsRefusedAtOnce() throws Exception {
         Driver.Settings settings =
