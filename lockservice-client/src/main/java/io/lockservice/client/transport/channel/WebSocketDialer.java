@@ -12,6 +12,7 @@ import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.http.WebSocketFrame;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,11 @@ final class WebSocketDialer implements Dialer {
         // Longer than the channel's own timeout, which reports a silent replica. This one would look like a refusal.
         options.setTimeout(2 * settings.longestOpeningMs());
         if (address.tls()) {
-            options.setSslOptions(settings.tls().options());
+            // The channel gives up then. A replica must not spend a handshake on a connection that nobody will use.
+            options.setSslOptions(settings.tls()
+                    .options()
+                    .setSslHandshakeTimeout(settings.longestOpeningMs())
+                    .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS));
         }
         if (authorization != null) {
             options.putHeader("Authorization", authorization);
