@@ -32,8 +32,15 @@ func backoff(failures int) time.Duration {
 	if failures < 7 {
 		longest = 25 * time.Millisecond << failures
 	}
+	return longest/2 + upTo(longest/2)
+}
+
+// spread is the longest pause after a broken poll. All clients of a replica lose it at the same moment.
+const spread = time.Second
+
+func upTo(longest time.Duration) time.Duration {
 	// Before Go 1.20, math/rand gives every program the same numbers.
-	return longest/2 + longest/2*time.Duration(time.Now().UnixMicro()%100)/100
+	return longest * time.Duration(time.Now().UnixMicro()%100) / 100
 }
 
 // sleep returns false if the context has ended.

@@ -221,10 +221,10 @@ func (s *Session) Do(ctx context.Context, r Request) (*Response, error) {
 func (s *Session) keepAlive() {
 	options := s.client.cell.options
 	var ack int64
-	for failures := 0; s.kept.Err() == nil; {
+	for failures, isUrgent := 0, false; s.kept.Err() == nil; {
 		r := Request{Method: "POST", Path: "/v1/sessions/" + s.ID + "/keepalive", timeout: options.Lease}
 		var counted int32
-		if r.isKeepAlive, r.isUrgent = true, failures > 0; !r.isUrgent {
+		if r.isKeepAlive, r.isUrgent = true, isUrgent; failures == 0 {
 			r.Wait, counted = s.waitOfKeepAlive()
 		}
 		r.isPoll, r.Body = r.Wait > 0, map[string]int64{"ack": ack, "waitMs": r.Wait.Milliseconds()}
@@ -243,12 +243,15 @@ func (s *Session) keepAlive() {
 			if failures++; !r.isPoll && s.kept.Err() == nil && failures <= 2 {
 				options.Logf("lockservice: session %s is not renewed yet: %v", s.ID, err)
 			}
+			if isUrgent = since(sent) >= r.Wait || s.spare() <= 0; !isUrgent && !s.isQueued.Load() {
+				s.putOff(upTo(shorter(spread, s.spare())))
+			}
 			if !r.isPoll {
 				sleep(s.kept, shorter(backoff(4), options.Lease/24))
 			}
 			continue
 		}
-		failures = 0
+		failures, isUrgent = 0, false
 		for _, event := range kept.Events {
 			switch ack = event.Seq; event.Type {
 			case "lock-lost", "events-dropped":
@@ -270,7 +273,7 @@ func (s *Session) keepAlive() {
 func (s *Session) waitOfKeepAlive() (wait time.Duration, counted int32) {
 	c := s.client
 	wait = shorter(c.cell.options.Lease/4, longestWait)
-	spare := s.lease() - time.Duration(c.cell.roundTrip.Load()) - c.cell.options.Lease/2
+	spare := s.spare()
 	if spare <= 0 {
 		return 0, 0
 	}
@@ -281,14 +284,25 @@ func (s *Session) waitOfKeepAlive() (wait time.Duration, counted int32) {
 		return wait, 1
 	}
 	c.waiting.Add(-1)
-	timer := time.NewTimer(shorter(wait, spare))
+	s.putOff(shorter(wait, spare))
+	return 0, 0
+}
+
+// spare says for how long the next keep-alive can be put off.
+func (s *Session) spare() time.Duration {
+	c := s.client.cell
+	return s.lease() - time.Duration(c.roundTrip.Load()) - c.options.Lease/2
+}
+
+// putOff ends early if the session enters a queue.
+func (s *Session) putOff(pause time.Duration) {
+	timer := time.NewTimer(pause)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-s.queued:
 	case <-s.kept.Done():
 	}
-	return 0, 0
 }
 
 func notify(waiter chan<- struct{}) {

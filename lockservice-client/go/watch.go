@@ -53,8 +53,11 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 				c.cell.options.Logf("lockservice: the watch of %s begins again: %v", name, err)
 			}
 			w.query = ""
-			failures++
-			sleep(polling, backoff(failures))
+			if failures++; failures == 1 {
+				sleep(polling, upTo(spread))
+			} else {
+				sleep(polling, backoff(failures))
+			}
 		}
 	}
 }

@@ -2,7 +2,7 @@
 // Watches of files and of services.
 
 const { isDeepStrictEqual } = require('node:util');
-const { anyOf, backoffMs, pause } = require('./clock.js');
+const { anyOf, backoffMs, pause, spreadMs } = require('./clock.js');
 
 /** A watch notices a replica that hangs soon after this time. */
 const POLL_MS = 5_000;
@@ -37,7 +37,7 @@ async function* changes(cell, { name, path }, ends, read) {
                 if (!query && !(seen && cell.isTemporary(error))) throw error;
                 if (!query || failures > 0) cell.settings.log(`the watch of ${name} begins again: ${error}`);
                 query = '';
-                await pause(backoffMs(++failures), [signal]);
+                await pause(++failures === 1 ? spreadMs() : backoffMs(failures), [signal]);
             }
             // The program may change what it gets, for example sort it.
             const copy = structuredClone(current);

@@ -15,6 +15,9 @@ function stopwatch() {
 /** The pause after so many failures. It is random, so that clients do not return all at once. @param {number} failures */
 const backoffMs = (failures) => (0.5 + Math.random() / 2) * Math.min(2_000, 25 * 2 ** failures);
 
+/** The pause after a broken poll, because all clients of a replica lose it at the same moment. */
+const spreadMs = (spareMs = 1_000) => Math.random() * Math.min(1_000, spareMs);
+
 /** A controller for whose signal any number of calls may wait. */
 function sharedController() {
     const controller = new AbortController();
@@ -55,4 +58,4 @@ function pause(ms, signals, isBackground = false) {
     });
 }
 
-module.exports = { anyOf, backoffMs, pause, sharedController, stopwatch };
+module.exports = { anyOf, backoffMs, pause, sharedController, spreadMs, stopwatch };

@@ -2,7 +2,7 @@
 // Sessions, and the leases that a program may rely on.
 
 const { hostname } = require('node:os');
-const { backoffMs, pause, sharedController, stopwatch } = require('./clock.js');
+const { backoffMs, pause, sharedController, spreadMs, stopwatch } = require('./clock.js');
 const { LockServiceError, hasCode, unavailable, withoutEffect } = require('./errors.js');
 
 /** @typedef {import('./cell.js').Cell} Cell */
@@ -156,18 +156,23 @@ class Session {
         else this.#queued = new AbortController();
     }
 
+    /** For how long the next keep-alive can be put off. */
+    #spareMs() {
+        return this.remainingMs() - this.#cell.roundTripMs - this.#cell.settings.leaseMs / 2;
+    }
+
     async #keepAlive() {
         const cell = this.#cell;
         const { leaseMs, log } = cell.settings;
         const options = { timeoutMs: leaseMs, isKeepAlive: true, isBackground: true, signal: this.signal };
-        for (let ack = 0, failures = 0; !this.signal.aborted && !this.unkept.signal.aborted;) {
-            const spareMs = this.remainingMs() - cell.roundTripMs - leaseMs / 2;
+        for (let ack = 0, failures = 0, isUrgent = false; !this.signal.aborted && !this.unkept.signal.aborted;) {
+            const spareMs = this.#spareMs();
             let waitMs = spareMs > 0 && failures === 0 ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
             if (waitMs > 0 && cell.waiting >= MOST_WAITING && !this.#queued.signal.aborted) {
                 await pause(Math.min(waitMs, spareMs), [this.signal, this.#queued.signal], true);
                 waitMs = 0;
             }
-            const timing = { waitMs, isPoll: waitMs > 0, isUrgent: failures > 0 };
+            const timing = { waitMs, isPoll: waitMs > 0, isUrgent };
             let elapsed = stopwatch();
             const send = () => {
                 elapsed = stopwatch();
@@ -186,6 +191,8 @@ class Session {
             } catch (error) {
                 if (hasCode(error, 'session-expired')) this.lose('the cell has ended it');
                 failures++;
+                isUrgent = elapsed() >= waitMs || this.#spareMs() <= 0;
+                if (!isUrgent) await pause(spreadMs(this.#spareMs()), [this.signal, this.#queued.signal], true);
                 if (timing.isPoll || this.signal.aborted) continue;
                 if (failures <= 2) log(`session ${this.id} is not renewed yet: ${error}`);
                 await pause(Math.min(backoffMs(4), leaseMs / 24), [this.signal], true);
@@ -194,6 +201,7 @@ class Session {
                 cell.waiting -= counted;
             }
             failures = 0;
+            isUrgent = false;
             for (const { seq, type } of kept.events) {
                 ack = seq;
                 this.wasGranted ||= type === 'lock-acquired';

@@ -7,7 +7,7 @@ from copy import deepcopy
 from typing import Any, TypeVar
 
 from ._call import Timing
-from ._clock import backoff
+from ._clock import backoff, spread
 from ._errors import Closed, Error
 from ._replicas import log
 from ._session import Sessions
@@ -49,4 +49,4 @@ def changes(sessions: Sessions, name: str, path: str, read: Callable[[Any], _T])
             if since is None or failures:
                 log.warning("the watch of %s begins again: %s", name, error)
             since, failures = None, failures + 1
-            sessions.closed.wait(backoff(failures))
+            sessions.closed.wait(spread() if failures == 1 else backoff(failures))

@@ -17,6 +17,11 @@ class Stopwatch:
         return max(time.monotonic() - self._monotonic, time.time() - self._wall)
 
 
+def spread(spare: float = 1) -> float:
+    """The pause after a broken poll, because all clients of a replica lose it at the same moment."""
+    return random.uniform(0, min(1, spare))
+
+
 def backoff(failures: int) -> float:
     """The pause after so many failures in a row. It is random, so that clients do not return all at once."""
     return random.uniform(0.5, 1) * min(2, 0.025 * 2.0 ** min(failures, 10))

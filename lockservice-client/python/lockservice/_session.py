@@ -15,7 +15,7 @@ from typing import Any
 
 from ._call import Timing
 from ._cell import Cell, Turns
-from ._clock import Stopwatch, backoff
+from ._clock import Stopwatch, backoff, spread
 from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
 from ._replicas import Response, log
 
@@ -195,11 +195,16 @@ class Session:
         self._check()
         return self._client.request(method, path, body, {**(headers or {}), "Lockservice-Session": self.id}, wait)
 
+    def _spare(self) -> float:
+        """For how long the next keep-alive can be put off."""
+        return self._left() - self._cell.replicas.round_trip - self._lease / 2
+
     def _keep_alive(self) -> None:
         ack, failures, waiting = 0, 0, self._client.waiting.setdefault(self._process, set())
+        is_urgent = False
         # If the work does not stop, the lease runs out.
         while not self._is_over and not (self._stopping and self._stopping.elapsed() >= self._cell.timeout):
-            spare = self._left() - self._cell.replicas.round_trip - self._lease / 2
+            spare = self._spare()
             wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if spare > 0 and not failures else 0
             if wait and len(waiting) >= _MOST_WAITING and not self._is_queued:
                 with self._changed:
@@ -208,7 +213,7 @@ class Session:
             elif wait and not self._is_queued:
                 waiting.add(self)
             fields = {"ack": ack, "waitMs": int(wait * 1000)}
-            timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, is_urgent=failures > 0)
+            timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, is_urgent=is_urgent)
             try:
                 with nullcontext() if wait else self._client.turns.one(self._lease):
                     path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
@@ -218,6 +223,9 @@ class Session:
                 return
             except Error as error:
                 failures += 1
+                is_urgent = not (wait and sent.elapsed() < wait and self._spare() > 0)
+                if not is_urgent:
+                    self._wait(lambda: self._is_queued, spread(self._spare()))
                 if not wait and not self._is_over:
                     if failures <= 2:
                         log.warning("session %s is not renewed yet: %s", self.id, error)
@@ -225,7 +233,7 @@ class Session:
                 continue
             finally:
                 waiting.discard(self)
-            failures = 0
+            failures, is_urgent = 0, False
             self._renewed(kept, sent)
             if kept["events"]:
                 ack = kept["events"][-1]["seq"]

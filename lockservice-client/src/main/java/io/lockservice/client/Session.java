@@ -102,6 +102,7 @@ public final class Session {
         this.lease =
                 new Lease(Lease.endNanos(firstSentNanos, leaseMs, driftPercent), loop.sleptNanos(), options.graceMs());
         this.keepAlives = new KeepAlives(client.failover(), id, leaseMs, lease, driftPercent, new Answers());
+        keepAlives.holdsUpWriters(copies != null);
     }
 
     /** Starts renewing the lease. Called before any other call in the session. */

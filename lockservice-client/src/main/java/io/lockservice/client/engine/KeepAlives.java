@@ -42,6 +42,7 @@ public final class KeepAlives {
     private long waitedNanos;
     private boolean cellTellsWaits;
     private boolean stopped;
+    private boolean holdsUpWriters;
     private Loop.@Nullable Timer timer;
     private @Nullable Attempts attempts;
 
@@ -73,6 +74,11 @@ public final class KeepAlives {
 
     public void start() {
         send();
+    }
+
+    /** For a session with a cache. Writers wait for its keep-alives, so it reconnects without a pause. */
+    public void holdsUpWriters(boolean value) {
+        holdsUpWriters = value;
     }
 
     /** Stops renewing the lease. */
@@ -205,13 +211,15 @@ public final class KeepAlives {
         if (stopped) {
             return;
         }
-        if (waited) {
-            Attempts retry = send(false);
-            if (failure.getCause() instanceof TimeoutException) {
-                retry.askMajority();
-            }
-        } else {
+        long spareMs = leftMs() - leaseMs * LEFT_PERCENT / 100 - failover.pace().slowMs();
+        if (!waited) {
             timer = loop.after(pauseMs(), () -> send(false));
+        } else if (failure.getCause() instanceof TimeoutException) {
+            send(false).askMajority();
+        } else if (spareMs > 0 && !holdsUpWriters) {
+            timer = loop.after(failover.retries().spreadMs(spareMs), () -> send(false));
+        } else {
+            send(false);
         }
     }
 }

@@ -152,6 +152,8 @@ final class Members {
         Address other = endpoints.otherThan(asked);
         if (other == null) {
             lookAfter(pauses.delayMs(++looksInVain));
+        } else if (asked.size() == 1) {
+            nextLook = loop.after(failover.retries().spreadMs(), () -> look(other, asked));
         } else {
             look(other, asked);
         }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Retries {
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 2_000;
+    private static final long SPREAD_MS = 1_000;
 
     /** A reason is logged again if the cell has not given it for this long. */
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -91,6 +92,16 @@ public final class Retries {
     /** Returns the pause in milliseconds after {@code failures} failures in a row. */
     public long pauseMs(int failures) {
         return pauses.delayMs(failures);
+    }
+
+    /** The pause after a broken poll, because all clients of a replica lose it at the same moment. */
+    public long spreadMs() {
+        return spreadMs(SPREAD_MS);
+    }
+
+    /** The same, but at most {@code spareMs}. */
+    public long spreadMs(long spareMs) {
+        return (long) (random.nextDouble() * Math.min(SPREAD_MS, spareMs));
     }
 
     /** Pauses of another length. They use the client's random numbers, so that a seed repeats them in tests. Thread-safe. */

@@ -18,6 +18,7 @@ import io.lockservice.client.protocol.SameCell;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -422,9 +423,19 @@ final class Feed {
         inListenersThread(() -> tell(listeners, listener -> listener.interrupted(failure)))
                 .onComplete(told -> {
                     if (!isClosed) {
-                        pause = loop.after(isUsual ? 0 : client.retries().pauseMs(failures), this::next);
+                        pause = loop.after(pauseMs(failure, isUsual), this::next);
                     }
                 });
+    }
+
+    private long pauseMs(Throwable failure, boolean isUsual) {
+        // A proxy that ends a long poll with a page of its own has lost no replica.
+        if (failures == 1
+                && failure instanceof NoLeaderException
+                && !(failure.getCause() instanceof ProtocolException)) {
+            return client.retries().spreadMs();
+        }
+        return isUsual ? 0 : client.retries().pauseMs(failures);
     }
 
     private Future<Void> resumed() {
