@@ -11,7 +11,8 @@ import java.util.List;
  * @param sizes what to measure instead of each workload's own sizes; empty for these
  * @param servers how many servers each system has
  * @param seconds how long to measure each figure
- * @param warmSeconds how long to load each system before it counts as warm
+ * @param warmOperations how many operations of each kind a system gets before it counts as warm
+ * @param usesTls whether all connections use TLS, with the certificates in {@code home}
  * @param etcd the program
  * @param home where the server of lockservice was installed
  */
@@ -21,7 +22,8 @@ record Plan(
         List<Integer> sizes,
         int servers,
         double seconds,
-        double warmSeconds,
+        int warmOperations,
+        boolean usesTls,
         String etcd,
         String home,
         Profiler profiler) {}

@@ -28,6 +28,8 @@ record Rounds(Plan plan, List<Product> products, Path results) {
             "-Xms1500m",
             "-Xmx3500m",
             "-XX:+AlwaysPreTouch",
+            // The clients of a fleet stand for separate programs, so none may resume the TLS session of another.
+            "-Dio.netty.handler.ssl.openssl.sessionCacheClient=false",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
 
     /** Returns false if something could not be measured. */

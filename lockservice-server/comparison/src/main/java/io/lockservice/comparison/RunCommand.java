@@ -4,6 +4,7 @@ import io.lockservice.comparison.lockservice.Distribution;
 import io.lockservice.comparison.result.Phase;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
+import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Profiler;
 import io.lockservice.comparison.system.Removal;
 import io.lockservice.comparison.workload.Workload;
@@ -71,10 +72,13 @@ final class RunCommand implements Callable<Integer> {
     private double seconds = 3;
 
     @Option(
-            names = "--warm",
-            paramLabel = "SECONDS",
-            description = "how long to load each system before it counts as warm; default 60")
-    private double warmSeconds = 60;
+            names = "--warm-operations",
+            paramLabel = "NUMBER",
+            description = "the warm-up: this many each of locks, writes and reads; default 50000")
+    private int warmOperations = 50_000;
+
+    @Option(names = "--tls", description = "use TLS with certificates on both sides, also between the servers")
+    private boolean usesTls;
 
     @Option(names = "--etcd", paramLabel = "FILE", description = "the server of etcd; default: etcd on the PATH")
     private String etcd = "etcd";
@@ -109,6 +113,9 @@ final class RunCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "only one cell is profiled: add --systems lockservice or --systems zookeeper_port");
         }
+        if (spec != null && usesTls && products.contains(Product.ZOOKEEPER_PORT)) {
+            throw new ParameterException(spec.commandLine(), "zookeeper_port is only measured without --tls");
+        }
         Path directory = report.directory().toAbsolutePath();
         Path file = directory.resolve("results.json");
         Results before = Files.exists(file) ? Results.read(file) : new Results(List.of(), List.of());
@@ -119,9 +126,21 @@ final class RunCommand implements Callable<Integer> {
             if (products.stream().anyMatch(Product::isCell)) {
                 Distribution.install(sources, home);
             }
+            if (usesTls) {
+                new Certificates(home).create(servers);
+            }
             Profiler profiler = profiles ? Profiler.install(home) : new Profiler(null);
-            Plan plan =
-                    new Plan(phases, workloads, sizes, servers, seconds, warmSeconds, etcd, home.toString(), profiler);
+            Plan plan = new Plan(
+                    phases,
+                    workloads,
+                    sizes,
+                    servers,
+                    seconds,
+                    warmOperations,
+                    usesTls,
+                    etcd,
+                    home.toString(),
+                    profiler);
             boolean isComplete = new Rounds(plan, products, file).run(rounds);
             report.write(List.of(file));
             return isComplete ? 0 : 1;

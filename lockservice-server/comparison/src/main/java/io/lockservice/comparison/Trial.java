@@ -11,11 +11,13 @@ import io.lockservice.comparison.result.Measurement;
 import io.lockservice.comparison.result.Phase;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
+import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.Deployment;
 import io.lockservice.comparison.turn.Turns;
 import io.lockservice.comparison.workload.Site;
 import io.lockservice.comparison.workload.Throughput;
+import io.lockservice.comparison.workload.WarmUp;
 import io.lockservice.comparison.workload.Workload;
 import io.lockservice.comparison.zookeeper.CellPort;
 import io.lockservice.comparison.zookeeper.Ensemble;
@@ -23,6 +25,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures one system once. A trial runs in its own process, so that each system gets clients that have just started. Its first
@@ -37,6 +41,7 @@ final class Trial {
     private final int round;
     private final Path results;
     private final Turns turns;
+    private final @Nullable Certificates tls;
 
     /** @param results the file to which the figures are added */
     record Task(Plan plan, Product product, int round, String results) {}
@@ -47,6 +52,7 @@ final class Trial {
         this.round = task.round();
         this.results = Path.of(task.results());
         this.turns = turns;
+        this.tls = plan.usesTls() ? new Certificates(Path.of(plan.home())) : null;
     }
 
     /** Reads a {@link Task} as a line of JSON, and measures until that is done or the other process has ended. */
@@ -67,6 +73,10 @@ final class Trial {
 
     /** Returns false if something could not be measured. */
     private boolean measure() throws Exception {
+        if (tls != null) {
+            // For asking the servers about themselves.
+            SSLContext.setDefault(tls.ofClient().context());
+        }
         add(Phase.FIRST_MINUTE, "disk", 1, Map.of(Figure.SYNC_MS, Disk.syncMs(place())));
         List<Workload> wanted = Workload.all().stream()
                 .filter(each -> plan.workloads().isEmpty()
@@ -105,8 +115,8 @@ final class Trial {
     private boolean measure(Site site, List<Workload> workloads) throws Exception {
         boolean isComplete = !plan.phases().contains(Phase.FIRST_MINUTE) || measureCold(site, workloads);
         if (plan.phases().contains(Phase.WARM)) {
-            if (plan.warmSeconds() > 0) {
-                Throughput.warmUp(site, plan.warmSeconds());
+            if (plan.warmOperations() > 0) {
+                WarmUp.run(site, plan.warmOperations());
             }
             Usage.awaitQuiet(site.cluster());
             for (Workload each : workloads) {
@@ -170,17 +180,18 @@ final class Trial {
 
     private Deployment deployment() {
         return switch (product) {
-            case LOCKSERVICE -> new Cell(Path.of(plan.home()), plan.servers(), Cell.Use.PLAIN);
-            case ETCD -> new Etcd(Path.of(plan.etcd()), plan.servers());
-            case ZOOKEEPER -> new Ensemble(plan.servers());
+            case LOCKSERVICE -> new Cell(Path.of(plan.home()), plan.servers(), Cell.Use.PLAIN, tls);
+            case ETCD -> new Etcd(Path.of(plan.etcd()), plan.servers(), tls);
+            case ZOOKEEPER -> new Ensemble(plan.servers(), tls);
             case ZOOKEEPER_PORT -> {
-                Cell cell = new Cell(Path.of(plan.home()), plan.servers(), Cell.Use.ZOOKEEPER);
+                Cell cell = new Cell(Path.of(plan.home()), plan.servers(), Cell.Use.ZOOKEEPER, tls);
                 yield new CellPort(cell, cell.extraPorts());
             }
         };
     }
 
-    private void add(Phase phase, String workload, int size, Map<Figure, Double> figures) throws IOException {
+    private void add(Phase phase, String name, int size, Map<Figure, Double> figures) throws IOException {
+        String workload = plan.usesTls() ? name + Measurement.WITH_TLS : name;
         Results.read(results)
                 .with(new Measurement(product, plan.servers(), phase, round, workload, size, figures))
                 .write(results);

@@ -2,12 +2,21 @@ package io.lockservice.comparison.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.grpc.netty.GrpcSslContexts;
+import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.system.Fleet;
 import io.lockservice.comparison.system.Http;
 import io.lockservice.comparison.system.Ports;
 import io.lockservice.comparison.system.SessionGroup;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.vertx.core.Future;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster of etcd. */
 public final class Etcd implements Deployment {
@@ -29,6 +39,7 @@ public final class Etcd implements Deployment {
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
     private final Path program;
+    private final @Nullable Certificates tls;
     private final List<Integer> clients;
     private final List<Integer> peers;
 
@@ -40,7 +51,8 @@ public final class Etcd implements Deployment {
     });
 
     /** A cluster of the server {@code program}. */
-    public Etcd(Path program, int servers) {
+    public Etcd(Path program, int servers, @Nullable Certificates tls) {
+        this.tls = tls;
         this.program = program;
         List<Integer> ports = Ports.free(2 * servers);
         clients = ports.subList(0, servers);
@@ -56,7 +68,7 @@ public final class Etcd implements Deployment {
     public ProcessBuilder command(int server, Path directory) {
         String client = url(clients, server - 1);
         String peer = url(peers, server - 1);
-        return new ProcessBuilder(
+        ProcessBuilder etcd = new ProcessBuilder(
                 program.toString(),
                 "--name",
                 name(server - 1),
@@ -76,14 +88,29 @@ public final class Etcd implements Deployment {
                         .collect(Collectors.joining(",")),
                 "--log-level",
                 "warn");
+        if (tls != null) {
+            for (String side : List.of("--", "--peer-")) {
+                etcd.command()
+                        .addAll(List.of(
+                                side + "cert-file=" + tls.certificate(Certificates.server(server)),
+                                side + "key-file=" + tls.key(Certificates.server(server)),
+                                side + "trusted-ca-file=" + tls.authority(),
+                                side + "client-cert-auth"));
+            }
+        }
+        return etcd;
     }
 
     private static String name(int index) {
         return "server-" + (index + 1);
     }
 
-    private static String url(List<Integer> ports, int index) {
-        return "http://127.0.0.1:" + ports.get(index);
+    private String scheme() {
+        return tls == null ? "http://" : "https://";
+    }
+
+    private String url(List<Integer> ports, int index) {
+        return scheme() + "127.0.0.1:" + ports.get(index);
     }
 
     @Override
@@ -93,9 +120,18 @@ public final class Etcd implements Deployment {
 
     @Override
     public boolean isLeader(int server) {
-        JsonNode status = Http.post(url(clients, server - 1) + "/v3/maintenance/status");
+        JsonNode status = status(server);
         return status.hasNonNull("leader")
                 && status.path("leader").equals(status.path("header").path("member_id"));
+    }
+
+    @Override
+    public long term(int leader) {
+        return status(leader).path("raftTerm").asLong();
+    }
+
+    private JsonNode status(int server) {
+        return Http.post(url(clients, server - 1) + "/v3/maintenance/status");
     }
 
     /** What the process has in main memory, because Go does not tell what is garbage. */
@@ -122,15 +158,46 @@ public final class Etcd implements Deployment {
         return Leases.open(number -> builder(number).keepaliveTimeout(lease).build(), count, lease);
     }
 
+    @Override
+    public @Nullable Certificates tls() {
+        return tls;
+    }
+
+    @Override
+    public Future<?> join(Fleet fleet, int server) {
+        return fleet.call(
+                clients.get(server - 1),
+                "/etcdserverpb.Lease/LeaseGrant",
+                LeaseGrantRequest.newBuilder()
+                        .setTTL(Fleet.LEASE.toSeconds())
+                        .build()
+                        .toByteArray());
+    }
+
     private ClientBuilder builder(int number) {
         URI[] urls = Ports.addresses(clients, number).stream()
-                .map(each -> URI.create("http://" + each))
+                .map(each -> URI.create(scheme() + each))
                 .toArray(URI[]::new);
-        return io.etcd.jetcd.Client.builder()
+        ClientBuilder builder = io.etcd.jetcd.Client.builder()
                 .endpoints(urls)
                 .executorService(callbacks)
                 .keepaliveTime(SILENCE)
                 .keepaliveTimeout(ANSWER)
                 .keepaliveWithoutCalls(false);
+        return tls == null ? builder : builder.authority("localhost").sslContext(context(tls));
+    }
+
+    /** With Java's own TLS, as the clients of the other systems. */
+    private static SslContext context(Certificates tls) {
+        try {
+            return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                    .trustManager(tls.authority().toFile())
+                    .keyManager(
+                            tls.certificate(Certificates.CLIENT).toFile(),
+                            tls.key(Certificates.CLIENT).toFile())
+                    .build();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

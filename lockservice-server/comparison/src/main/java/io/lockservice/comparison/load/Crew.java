@@ -33,11 +33,21 @@ public final class Crew implements AutoCloseable {
     /** Lets clients work. Each has at most {@code inFlight} operations at a time. */
     public static Crew start(
             List<Participant> participants, Operation operation, Pace pace, int inFlight, Recorder recorder) {
+        return start(participants, operation, pace, inFlight, recorder, Long.MAX_VALUE);
+    }
+
+    private static Crew start(
+            List<Participant> participants,
+            Operation operation,
+            Pace pace,
+            int inFlight,
+            Recorder recorder,
+            long turns) {
         Crew crew = new Crew(operation, pace, inFlight, recorder);
         for (int i = 0; i < participants.size(); i++) {
             int client = i;
             crew.threads.add(new Thread(
-                    null, () -> crew.work(client, participants.get(client)), "client " + client, STACK_BYTES));
+                    null, () -> crew.work(client, participants.get(client), turns), "client " + client, STACK_BYTES));
         }
         crew.threads.forEach(each -> {
             each.setDaemon(true);
@@ -46,10 +56,30 @@ public final class Crew implements AutoCloseable {
         return crew;
     }
 
-    private void work(int client, Participant participant) {
+    /** Lets each client do an operation {@code turns} times, and waits for that. Fails if none succeeds for a long time. */
+    public static Tally repeat(List<Participant> participants, Operation operation, long turns)
+            throws InterruptedException {
+        Tally tally = new Tally(participants.size());
+        tally.open();
+        try (Crew crew = start(participants, operation, Pace.FULL, 1, tally, turns)) {
+            for (Thread each : crew.threads) {
+                while (each.isAlive()) {
+                    long before = tally.operations();
+                    TimeUnit.SECONDS.timedJoin(each, PATIENCE_SECONDS);
+                    if (each.isAlive() && tally.operations() == before) {
+                        throw new IllegalStateException(
+                                "no operation has succeeded for " + PATIENCE_SECONDS + " s", tally.lastFailure());
+                    }
+                }
+            }
+        }
+        return tally;
+    }
+
+    private void work(int client, Participant participant, long turns) {
         Semaphore free = new Semaphore(inFlight);
         try {
-            for (long turn = 0; ; turn++) {
+            for (long turn = 0; turn < turns; turn++) {
                 OptionalLong dueNanos = pace.dueNanos(client, turn);
                 if (isAfterClosing(dueNanos)) {
                     break;

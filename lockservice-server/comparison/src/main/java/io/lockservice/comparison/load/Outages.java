@@ -54,6 +54,13 @@ public final class Outages implements Recorder {
         }
     }
 
+    /** The measurement ends now. A client that still waits has waited until now. */
+    public synchronized void end() {
+        long now = System.nanoTime();
+        all.succeeded(now);
+        each.forEach(client -> client.succeeded(now));
+    }
+
     /** Whether all clients are served again. */
     public synchronized boolean areOver() {
         long now = System.nanoTime();

@@ -3,8 +3,10 @@ package io.lockservice.comparison.lockservice;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.system.Fleet;
 import io.lockservice.comparison.system.Http;
 import io.lockservice.comparison.system.Java;
 import io.lockservice.comparison.system.Ports;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A cell of lockservice. */
 public final class Cell implements Deployment {
@@ -34,6 +37,7 @@ public final class Cell implements Deployment {
     private final List<Integer> bus;
     private final List<Integer> extra;
     private final Use use;
+    private final @Nullable Certificates tls;
 
     /** All clients share the threads of one Vert.x, as those of one program do. */
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
@@ -55,7 +59,8 @@ public final class Cell implements Deployment {
     }
 
     /** A cell of the server in {@code home}, where {@link Distribution} has put it. */
-    public Cell(Path home, int replicas, Use use) {
+    public Cell(Path home, int replicas, Use use, @Nullable Certificates tls) {
+        this.tls = tls;
         this.use = use;
         this.home = home;
         List<Integer> ports = Ports.free(3 * replicas);
@@ -76,7 +81,7 @@ public final class Cell implements Deployment {
     @Override
     public ProcessBuilder command(int server, Path directory) throws IOException {
         Path config = directory.resolve("cell.yaml");
-        Files.writeString(config, config());
+        Files.writeString(config, config() + tlsConfig(server));
         return new ProcessBuilder(
                 home.resolve("bin/lockservice-server").toString(),
                 "--config",
@@ -96,6 +101,14 @@ public final class Cell implements Deployment {
                         "",
                         "cell: local\ncalls: {maxOpen: 1000000}\nreplicas:\n",
                         use == Use.REGISTRY ? "checks: {allowedNetworks: [127.0.0.0/8]}\n" : ""));
+    }
+
+    private String tlsConfig(int server) {
+        String name = Certificates.server(server);
+        return tls == null
+                ? ""
+                : "tls: {http: true, certificate: '%s', key: '%s', authority: '%s'}\n"
+                        .formatted(tls.certificate(name), tls.key(name), tls.authority());
     }
 
     private String extraPort(int index) {
@@ -157,17 +170,48 @@ public final class Cell implements Deployment {
         return CellSessions.open(this::client, count, lease);
     }
 
+    @Override
+    public @Nullable Certificates tls() {
+        return tls;
+    }
+
+    @Override
+    public Future<?> join(Fleet fleet, int server) {
+        return fleet.postJson(
+                http.get(server - 1),
+                "/v1/sessions",
+                "{\"client\":\"fleet\",\"leaseMs\":" + Fleet.LEASE.toMillis() + "}");
+    }
+
+    @Override
+    public long term(int leader) {
+        return Http.get(url(leader - 1) + "/v1/cell").path("epoch").asLong();
+    }
+
+    @Override
+    public Duration loopCpu(ProcessHandle server) throws IOException {
+        return LoopTime.of(Path.of("/proc", Long.toString(server.pid()), "task"));
+    }
+
     private LockServiceClient client(int number) {
         String[] urls =
-                Ports.addresses(http, number).stream().map("http://"::concat).toArray(String[]::new);
+                Ports.addresses(http, number).stream().map(scheme()::concat).toArray(String[]::new);
         ClientOptions options = ClientOptions.of(urls).vertx(vertx).operationTimeoutMs(PATIENCE_MS);
+        if (tls != null) {
+            options.authority(tls.authority())
+                    .certificate(tls.certificate(Certificates.CLIENT), tls.key(Certificates.CLIENT));
+        }
         Context loop = loops.get(number % loops.size());
         return CompletableFuture.supplyAsync(
                         () -> LockServiceClient.connect(options), task -> loop.runOnContext(turn -> task.run()))
                 .join();
     }
 
+    private String scheme() {
+        return tls == null ? "http://" : "https://";
+    }
+
     private String url(int index) {
-        return "http://127.0.0.1:" + http.get(index);
+        return scheme() + "127.0.0.1:" + http.get(index);
     }
 }

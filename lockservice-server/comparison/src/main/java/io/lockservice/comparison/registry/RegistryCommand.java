@@ -2,6 +2,7 @@ package io.lockservice.comparison.registry;
 
 import io.lockservice.comparison.lockservice.Cell;
 import io.lockservice.comparison.lockservice.Distribution;
+import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.Profiler;
@@ -59,7 +60,7 @@ public final class RegistryCommand implements Callable<Integer> {
                 .listen(0, "127.0.0.1")
                 .await()
                 .actualPort();
-        Cell cell = new Cell(home, 3, Cell.Use.REGISTRY);
+        Cell cell = new Cell(home, 3, Cell.Use.REGISTRY, null);
         Consul rival = new Consul(consul);
         try (Cluster own = Cluster.start(cell, new Profiler(null), home)) {
             Measured measured = new Measured(new CellRegistry(cell), own, new Calls(vertx));

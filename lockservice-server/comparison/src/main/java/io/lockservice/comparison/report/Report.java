@@ -30,7 +30,7 @@ public final class Report {
 
                 %s%s""".formatted(
                         String.join(" · ", about),
-                        all.comparison() + all.costs() + all.zooKeeperClients(),
+                        all.comparison() + all.costs() + all.loop() + all.zooKeeperClients(),
                         all.firstMinute(),
                         all.details(),
                         all.profile());

@@ -1,17 +1,18 @@
 package io.lockservice.comparison.report;
 
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.result.Measurement;
 import io.lockservice.comparison.result.Phase;
 import io.lockservice.comparison.result.Product;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A row of the comparison. */
 record Row(String title, String workload, int size, Figure figure) {
     /** The number of servers that is compared. */
     static final int SERVERS = 3;
 
-    /** All rows, in order. */
-    static final List<Row> ALL = List.of(
+    private static final List<Row> PLAIN = List.of(
             new Row("lock pairs/s, 1 client", "locks", 1, Figure.PER_SECOND),
             new Row("lock pairs/s, 16 clients", "locks", 16, Figure.PER_SECOND),
             new Row("lock pairs/s, 64 clients", "locks", 64, Figure.PER_SECOND),
@@ -40,11 +41,23 @@ record Row(String title, String workload, int size, Figure figure) {
             new Row("services found/s, with 40 instances each", "resolving", 64, Figure.PER_SECOND),
             new Row("services found/s in the client's copy", "resolving-copy", 1, Figure.PER_SECOND),
             new Row("restart with 200,000 files until a read, s", "restart", 200_000, Figure.SECONDS),
-            new Row("killed server is a full member again, s", "return", 64, Figure.SECONDS));
+            new Row("killed server is a full member again, s", "return", 64, Figure.SECONDS),
+            new Row("2,000 clients connect: all are in, s", "storm", 2_000, Figure.SECONDS),
+            new Row("2,000 clients connect: an earlier one waits, s", "storm", 2_000, Figure.SLOWEST_SECONDS),
+            new Row("2,000 clients connect: changes of leader", "storm", 2_000, Figure.LEADER_CHANGES),
+            new Row("2,000 clients connect: lost sessions", "storm", 2_000, Figure.LOST_SESSIONS));
+
+    /** All rows, in order. */
+    static final List<Row> ALL =
+            Stream.concat(PLAIN.stream(), PLAIN.stream().map(Row::withTls)).toList();
+
+    private Row withTls() {
+        return new Row("TLS: " + title, workload + Measurement.WITH_TLS, size, figure);
+    }
 
     /** Whether many operations run at a time, so that they wait for the processors rather than for each other. */
     boolean isLimitedByCpu() {
-        return figure == Figure.PER_SECOND && size > 1 && !workload.equals("hand-offs");
+        return figure == Figure.PER_SECOND && size > 1 && !workload.startsWith("hand-offs");
     }
 
     Key key(Product product, Phase phase) {

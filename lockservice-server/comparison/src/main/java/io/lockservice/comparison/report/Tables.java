@@ -4,6 +4,7 @@ import io.lockservice.comparison.result.Cost;
 import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Phase;
 import io.lockservice.comparison.result.Product;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ record Tables(Summary summary) {
     private static final String MARK = "*";
     private static final String NOTHING = "";
     private static final double MICROS_PER_MS = 1_000;
+    private static final double MS_PER_SECOND = 1_000;
     private static final List<Product> PRODUCTS = Product.WITH_OWN_CLIENTS;
 
     /** The warm figures of all systems, and the ratios of both phases. */
@@ -100,6 +102,23 @@ record Tables(Summary summary) {
         return servers == null || clients == null
                 ? NOTHING
                 : Numbers.text(servers * MICROS_PER_MS) + " + " + Numbers.text(clients * MICROS_PER_MS);
+    }
+
+    /** The CPU time of the leader's replica loop for one operation, and the throughput at which that would fill a core. */
+    String loop() {
+        List<List<String>> rows = new ArrayList<>();
+        for (Row row : Row.ALL) {
+            Double ms = summary.median(row.key(Product.LOCKSERVICE, Phase.WARM), Figure.LOOP_CPU_MS);
+            if (ms != null && row.isLimitedByCpu()) {
+                rows.add(List.of(
+                        row.workload() + ", " + row.size(), text(ms * MICROS_PER_MS), text(MS_PER_SECOND / ms)));
+            }
+        }
+        List<String> titles = List.of("the leader's replica loop", "µs of CPU time", "calculated bound, per second");
+        return rows.isEmpty()
+                ? NOTHING
+                : "\n" + table(titles, rows)
+                        + "\nThe bound is a calculation, not a measurement: one second divided by the loop's time.\n";
     }
 
     /** What lockservice has used CPU time for, with one row for each workload and size. Empty if it was not profiled. */

@@ -12,6 +12,8 @@ public enum Figure {
     FAILURES("failures", false),
     /** CPU time of all servers for one operation. */
     SERVER_CPU_MS("server CPU ms", false),
+    /** CPU time of the leader's replica loop for one operation. Only a cell has it. */
+    LOOP_CPU_MS("loop CPU ms", false),
     /** CPU time of the clients for one operation. */
     CLIENT_CPU_MS("client CPU ms", false),
     SERVER_CORES("cores used by servers", false),
@@ -21,6 +23,8 @@ public enum Figure {
     OTHER_CORES("by others", false),
     SECONDS("s", false),
     SLOWEST_SECONDS("s for the slowest client", false),
+    LEADER_CHANGES("changes of leader", false),
+    LOST_SESSIONS("lost sessions", false),
     SERVER_CPU_SECONDS("server CPU s", false),
     /** For one session or file. */
     MEMORY_KIB("KiB of memory", false),

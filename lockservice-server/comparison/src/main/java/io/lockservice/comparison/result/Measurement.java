@@ -12,6 +12,9 @@ import java.util.Map;
 public record Measurement(
         Product product, int servers, Phase phase, int round, String workload, int size, Map<Figure, Double> figures) {
 
+    /** Ends the name of a workload that was measured with TLS. */
+    public static final String WITH_TLS = ", TLS";
+
     /** If others use more of the processors than this, a measurement is disturbed. */
     private static final double MOST_OTHER_CORES = 0.15;
 

@@ -1,8 +1,10 @@
 package io.lockservice.comparison.system;
 
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One of the compared systems on this machine, and how programs reach its servers. */
 public interface Deployment extends Servers {
@@ -29,4 +31,19 @@ public interface Deployment extends Servers {
 
     /** Opens many sessions, over as few connections as the system allows. */
     SessionGroup openSessions(int count, Duration lease) throws Exception;
+
+    /** The certificates of servers and clients, or null if they use no TLS. */
+    @Nullable
+    Certificates tls();
+
+    /** Lets a client of the fleet connect to a server and open a session. */
+    Future<?> join(Fleet fleet, int server);
+
+    /** The leader's number for its time in office, which grows with each election. Zero if it does not answer. */
+    long term(int leader);
+
+    /** The CPU time so far of the one thread through which all operations of a server pass. Zero if it has no such thread. */
+    default Duration loopCpu(ProcessHandle server) throws IOException {
+        return Duration.ZERO;
+    }
 }

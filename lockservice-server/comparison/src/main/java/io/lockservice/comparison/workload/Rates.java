@@ -3,10 +3,13 @@ package io.lockservice.comparison.workload;
 import io.lockservice.comparison.load.Crew;
 import io.lockservice.comparison.load.Operation;
 import io.lockservice.comparison.load.Pace;
+import io.lockservice.comparison.load.Participant;
 import io.lockservice.comparison.load.Tally;
 import io.lockservice.comparison.load.Usage;
 import io.lockservice.comparison.result.Figure;
+import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
@@ -27,18 +30,28 @@ record Rates(Site site, Operation operation, int inFlight) {
     Map<Figure, Double> measure(int clients, Pace pace, double settleSeconds, double seconds) throws Exception {
         Tally tally = new Tally(clients);
         Usage used;
-        try (Crew crew = Crew.start(site.participants().take(clients), operation, pace, inFlight, tally)) {
+        Duration loop;
+        List<Participant> participants = site.participants().take(clients);
+        int leader = site.cluster().leader();
+        ProcessHandle process = site.cluster().process(leader);
+        try (Crew crew = Crew.start(participants, operation, pace, inFlight, tally)) {
             crew.work(settleSeconds);
             Usage before = Usage.now(site.cluster());
+            Duration loopBefore = site.deployment().loopCpu(process);
             tally.open();
             crew.work(seconds);
             tally.close();
+            loop = site.deployment().loopCpu(process).minus(loopBefore);
             used = Usage.now(site.cluster()).since(before);
         }
         if (tally.lastFailure() != null) {
             LOG.log(System.Logger.Level.WARNING, "operations failed, the last one so: " + tally.lastFailure());
         }
-        return figures(tally, used);
+        Map<Figure, Double> figures = figures(tally, used);
+        if (!loop.isZero() && tally.operations() > 0 && site.cluster().leader() == leader) {
+            figures.put(Figure.LOOP_CPU_MS, loop.toNanos() / NANOS_PER_MS / tally.operations());
+        }
+        return figures;
     }
 
     private static Map<Figure, Double> figures(Tally tally, Usage used) {

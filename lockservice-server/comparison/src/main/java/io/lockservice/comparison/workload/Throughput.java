@@ -36,14 +36,4 @@ public record Throughput(String name, List<Integer> sizes, int inFlight, Operati
         Rates rates = new Rates(site, operation, inFlight);
         site.journal().add(Phase.FIRST_MINUTE, name, clients, rates.measure(clients, Pace.FULL, 0, site.seconds()));
     }
-
-    /** Loads a system with all of them in turn, without measuring anything. */
-    public static void warmUp(Site site, double seconds) throws Exception {
-        int turns = ALL.stream().mapToInt(each -> each.sizes().size()).sum();
-        for (Throughput each : ALL) {
-            for (int clients : each.sizes()) {
-                new Rates(site, each.operation(), each.inFlight()).measure(clients, Pace.FULL, seconds / turns, 0);
-            }
-        }
-    }
 }

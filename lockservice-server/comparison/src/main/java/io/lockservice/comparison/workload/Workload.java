@@ -41,6 +41,7 @@ public interface Workload {
                                 new LeaderFailure("leader-killed", LeaderFailure.Kind.KILLED),
                                 new LeaderFailure("leader-frozen", LeaderFailure.Kind.FROZEN),
                                 new Return("return", List.of(64)),
+                                new Storm("storm", List.of(2_000)),
                                 new Restart("restart", List.of(200_000))))
                 .toList();
     }

@@ -1,5 +1,7 @@
 package io.lockservice.comparison.zookeeper;
 
+import io.lockservice.comparison.system.Certificates;
+import io.lockservice.comparison.system.Fleet;
 import io.lockservice.comparison.system.Limits;
 import io.lockservice.comparison.system.SessionGroup;
 import io.vertx.core.Vertx;
@@ -8,6 +10,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -18,6 +21,7 @@ import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.RequestHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sessions of ZooKeeper that send pings as its client does, but without two threads for each. Every session has a connection,
@@ -30,7 +34,7 @@ final class BareSessions implements SessionGroup {
     private static final long PATIENCE_SECONDS = 60;
 
     private final Vertx vertx = Vertx.vertx();
-    private final NetClient net = vertx.createNetClient();
+    private final NetClient net;
     private final AtomicInteger lost = new AtomicInteger();
     private final Semaphore free = new Semaphore(AT_ONCE);
     private final int leaseMs;
@@ -38,15 +42,17 @@ final class BareSessions implements SessionGroup {
     private final Buffer ping;
     private volatile boolean isClosing;
 
-    private BareSessions(Duration lease) throws IOException {
+    private BareSessions(Duration lease, @Nullable Certificates tls) {
+        net = vertx.createNetClient(Fleet.netOptions(tls));
         leaseMs = Math.toIntExact(lease.toMillis());
-        hello = message(new ConnectRequest(0, 0, leaseMs, 0, new byte[PASSWORD_BYTES], false));
+        hello = hello(lease);
         ping = message(new RequestHeader(PING, ZooDefs.OpCode.ping));
     }
 
-    static BareSessions open(List<Integer> ports, int count, Duration lease) throws IOException, InterruptedException {
+    static BareSessions open(List<Integer> ports, int count, Duration lease, @Nullable Certificates tls)
+            throws IOException, InterruptedException {
         Limits.checkConnections(count);
-        BareSessions sessions = new BareSessions(lease);
+        BareSessions sessions = new BareSessions(lease, tls);
         for (int i = 0; i < count; i++) {
             sessions.takeTurns(1);
             int port = ports.get(i % ports.size());
@@ -79,10 +85,19 @@ final class BareSessions implements SessionGroup {
         vertx.setPeriodic(leaseMs / 3, timer -> socket.write(ping));
     }
 
+    /** The message that opens a session. */
+    static Buffer hello(Duration lease) {
+        return message(new ConnectRequest(0, 0, Math.toIntExact(lease.toMillis()), 0, new byte[PASSWORD_BYTES], false));
+    }
+
     /** A message with its length before it. */
-    private static Buffer message(Record record) throws IOException {
+    private static Buffer message(Record record) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        record.serialize(BinaryOutputArchive.getArchive(bytes), "");
+        try {
+            record.serialize(BinaryOutputArchive.getArchive(bytes), "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return Buffer.buffer().appendInt(bytes.size()).appendBytes(bytes.toByteArray());
     }
 

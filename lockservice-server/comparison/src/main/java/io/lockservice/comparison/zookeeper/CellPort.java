@@ -1,12 +1,16 @@
 package io.lockservice.comparison.zookeeper;
 
+import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.system.Fleet;
 import io.lockservice.comparison.system.SessionGroup;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cell of lockservice that is used by the same clients as an {@link Ensemble}.
@@ -46,11 +50,31 @@ public record CellPort(Deployment cell, List<Integer> ports) implements Deployme
 
     @Override
     public SessionGroup openSessions(int count, Duration lease) throws IOException, InterruptedException {
-        return BareSessions.open(ports, count, lease);
+        return BareSessions.open(ports, count, lease, tls());
     }
 
     @Override
     public Client connect(int number) throws Exception {
-        return new EnsembleClient(ports, number);
+        return new EnsembleClient(ports, number, tls());
+    }
+
+    @Override
+    public @Nullable Certificates tls() {
+        return cell.tls();
+    }
+
+    @Override
+    public Future<?> join(Fleet fleet, int server) {
+        return fleet.send(ports.get(server - 1), BareSessions.hello(Fleet.LEASE));
+    }
+
+    @Override
+    public long term(int leader) {
+        return cell.term(leader);
+    }
+
+    @Override
+    public Duration loopCpu(ProcessHandle server) throws IOException {
+        return cell.loopCpu(server);
     }
 }

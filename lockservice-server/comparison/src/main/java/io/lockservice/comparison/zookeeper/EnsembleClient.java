@@ -1,5 +1,6 @@
 package io.lockservice.comparison.zookeeper;
 
+import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Ports;
 import java.io.IOException;
@@ -21,7 +22,9 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 
 /** A program that uses ZooKeeper: Curator for recipes, and ZooKeeper's own client for the rest, over the same connection. */
 final class EnsembleClient implements Client {
@@ -33,13 +36,25 @@ final class EnsembleClient implements Client {
     private final ZooKeeper zookeeper;
     private final Map<String, InterProcessMutex> locks = new ConcurrentHashMap<>();
 
-    EnsembleClient(List<Integer> ports, int number) throws Exception {
+    EnsembleClient(List<Integer> ports, int number, @Nullable Certificates tls) throws Exception {
+        ZKClientConfig config = new ZKClientConfig();
+        if (tls != null) {
+            config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+            config.setProperty(
+                    ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+            config.setProperty(
+                    "zookeeper.ssl.keyStore.location",
+                    tls.keyAndCertificate(Certificates.CLIENT).toString());
+            config.setProperty(
+                    "zookeeper.ssl.trustStore.location", tls.authority().toString());
+        }
         String servers = String.join(",", Ports.addresses(ports, number));
         curator = CuratorFrameworkFactory.builder()
                 .connectString(servers)
                 .sessionTimeoutMs((int) TimeUnit.SECONDS.toMillis(LEASE_SECONDS))
                 .connectionTimeoutMs((int) TimeUnit.SECONDS.toMillis(CONNECT_SECONDS))
                 .retryPolicy(new RetryNTimes(RETRIES, PAUSE_MS))
+                .zkClientConfig(config)
                 .ensembleTracker(false)
                 .build();
         curator.start();

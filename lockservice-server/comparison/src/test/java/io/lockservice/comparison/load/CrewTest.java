@@ -37,4 +37,12 @@ final class CrewTest {
 
         assertEquals(OVERDUE, measured.get());
     }
+
+    @Test
+    void eachClientRepeatsAnOperationExactlyAsOftenAsAsked() throws InterruptedException {
+        List<Participant> clients = List.of(new Participant(0, unused), new Participant(1, unused));
+        Tally tally = Crew.repeat(clients, each -> CompletableFuture.supplyAsync(() -> true), 50);
+        assertEquals(100, tally.operations());
+        assertEquals(1, tally.unfairness());
+    }
 }

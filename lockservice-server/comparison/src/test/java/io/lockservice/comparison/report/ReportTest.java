@@ -60,6 +60,29 @@ final class ReportTest {
         assertTrue(text.contains("| lock pairs/s, 64 clients | 6,000 | 3,000 | 2 |  |\n"), text);
     }
 
+    @Test
+    void figuresWithTlsHaveTheirOwnRows() throws IOException {
+        Measurement secured = new Measurement(
+                Product.ETCD,
+                Row.SERVERS,
+                Phase.WARM,
+                1,
+                "locks" + Measurement.WITH_TLS,
+                64,
+                Map.of(Figure.PER_SECOND, 700.0));
+        String text = Report.write(
+                List.of(), List.of(measured(Product.ETCD, 64, 900), secured), directory.resolve("tables.md"));
+        assertTrue(text.contains("| lock pairs/s, 64 clients |  | 900 |"), text);
+        assertTrue(text.contains("| TLS: lock pairs/s, 64 clients |  | 700 |"), text);
+    }
+
+    @Test
+    void theBoundOfTheLoopIsCalledACalculation() throws IOException {
+        Measurement loop = measured(Product.LOCKSERVICE, 64, Map.of(Figure.LOOP_CPU_MS, 0.05));
+        String text = Report.write(List.of(), List.of(loop), directory.resolve("tables.md"));
+        assertTrue(text.contains("| locks, 64 | 50 | 20,000 |\n\nThe bound is a calculation"), text);
+    }
+
     private String write() throws IOException {
         return Report.write(List.of("2 processors", "etcd 3"), ALL, directory.resolve("tables.md"));
     }
