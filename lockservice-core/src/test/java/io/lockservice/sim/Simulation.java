@@ -374,7 +374,8 @@ public final class Simulation {
         // A replica votes again when it lacks up to 1,000 slots, and a chunk may hold only one.
         fetching |= cluster.status(cluster.awaitLeader()).cell().replicas().stream()
                 .anyMatch(replica -> replica.lagSlots() > 100);
-        await(fetching ? FETCH_WITHIN_MS : CONVERGE_WITHIN_MS, "replicas do not converge", () -> {
+        // The peers may drop the log after a checkpoint while it travels, so that a second one follows.
+        await(fetching ? 2 * FETCH_WITHIN_MS : CONVERGE_WITHIN_MS, "replicas do not converge", () -> {
             int one = cluster.members().get(0).id();
             ReplicaStatus first = cluster.status(one);
             long digest = cluster.up(one).digest();
