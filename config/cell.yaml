@@ -43,7 +43,8 @@ replicas:
 #   certificate  The certificate of the replica. With `http: true` its common name must be replica-{id}. That name has no special
 #                rights as a client. The certificate needs the replica's hosts as alternative names. An extended key usage must have
 #                both serverAuth and clientAuth. Intermediate certificates follow it in the file.
-#   key          Its key, without a passphrase: RSA, RSA-PSS, EC, Ed25519 or Ed448. Connections use TLS 1.2 or newer.
+#   key          Its key, without a passphrase: RSA, RSA-PSS, EC, Ed25519 or Ed448. Connections use TLS 1.2 or newer, and
+#                clients cannot renegotiate it.
 #   authority    The certificate of the CA that signs for all replicas, and for clients if `http` is true. A replica accepts
 #                no other certificates.
 #   withdrawn    Revoked certificates, as `lockctl certs --revoke` writes them, or revocation lists (CRLs). A file

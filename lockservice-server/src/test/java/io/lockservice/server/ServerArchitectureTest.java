@@ -34,8 +34,17 @@ final class ServerArchitectureTest {
             Set.of("com.sun.management..", MAP_DB, MICROMETER, HDR_HISTOGRAM, NIMBUS);
 
     @ArchTest
-    static final ArchRule DRIVER =
-            only("driver", "settings..", "api..", "cell..", "check..", "checkpoint..", "log..", "replica..", "share..");
+    static final ArchRule DRIVER = only(
+            "driver",
+            "server.sockets..",
+            "settings..",
+            "api..",
+            "cell..",
+            "check..",
+            "checkpoint..",
+            "log..",
+            "replica..",
+            "share..");
 
     @ArchTest
     static final ArchRule ADMISSION = only(

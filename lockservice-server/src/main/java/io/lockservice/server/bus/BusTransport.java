@@ -43,7 +43,7 @@ final class BusTransport extends SocketTransport {
      * The replica to which this thread connects next. Vert.x converts the address and then creates the channel, without
      * anything in between.
      */
-    private final ThreadLocal<@Nullable Integer> next = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Integer> NEXT = new ThreadLocal<>();
 
     /**
      * @param busPort the port on which the event bus listens
@@ -84,7 +84,7 @@ final class BusTransport extends SocketTransport {
         if (host == null || end < 0) {
             return super.convert(address);
         }
-        next.set(Integer.valueOf(host.substring(0, end)));
+        NEXT.set(Integer.valueOf(host.substring(0, end)));
         return super.convert(
                 io.vertx.core.net.SocketAddress.inetSocketAddress(address.port(), host.substring(end + 1)));
     }
@@ -94,8 +94,8 @@ final class BusTransport extends SocketTransport {
         ChannelFactory<? extends Channel> plain = super.channelFactory(isDomainSocket);
         return () -> {
             Channel connection = plain.newChannel();
-            @Nullable Integer replica = next.get();
-            next.remove();
+            @Nullable Integer replica = NEXT.get();
+            NEXT.remove();
             if (replica != null) {
                 connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
                 connection.pipeline().addLast(new SendBuffer(leaseMs, ReplicaBus::monotonicMs));

@@ -32,6 +32,7 @@ import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.server.sockets.ClientSockets;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.lang.System.Logger;
@@ -588,7 +589,10 @@ public final class ReplicaDriver implements ReplicaCalls {
             stepScheduled = true;
             long awayMs = (clocks.nanos() - steppedNanos) / 1_000_000;
             long listenMs = Math.min(LISTEN_FIRST_AT_MOST_MS, Math.max(LISTEN_FIRST_MS, awayMs / 10));
-            vertx.setTimer(listenMs, listened -> turn());
+            vertx.setTimer(
+                    listenMs,
+                    listened ->
+                            ClientSockets.readAgain(vertx).onComplete(read -> context.runOnContext(here -> turn())));
             return;
         }
         try {

@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
@@ -25,7 +26,7 @@ public final class ClientSockets {
     private final IoHandlerFactory sockets;
 
     /** Takes over the server that this thread is opening. Vert.x has no other way to tell the transport which server that is. */
-    private final ThreadLocal<@Nullable Consumer<ServerBootstrap>> opening = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Consumer<ServerBootstrap>> OPENING = new ThreadLocal<>();
 
     private List<SocketLoop> loops = List.of();
 
@@ -36,42 +37,43 @@ public final class ClientSockets {
 
     /**
      * One loop for every two cores, unless the system property says otherwise. On a small machine it is 0, because the wake-ups would cost
-     * more than they save. Ports with TLS get one all the same.
+     * more than they save. Then only the handshakes of TLS get a loop.
      */
     public static int loopsOfThisMachine() {
         int cores = Runtime.getRuntime().availableProcessors();
-        return Integer.getInteger("lockservice.socketLoops", cores <= 2 ? 0 : cores / 2);
+        return Integer.getInteger("lockservice.socketLoops", cores <= 2 ? 0 : cores / HandshakeQueue.CORES);
     }
 
     /**
      * Opens a port. Call it on the replica's loop, whose Vert.x has a {@link SocketTransport}. Close the server if this fails.
      *
-     * @param listen opens a server that has no TLS of its own
+     * @param listen opens a server that has no TLS of its own, and no HTTP/2
      * @param readBytes the most that one connection reads at a time
      * @param tls null for no TLS
      */
     public static <T> Future<T> listen(Supplier<Future<T>> listen, int readBytes, @Nullable PortTls tls) {
         ContextInternal replica = (ContextInternal) Check.present(Vertx.currentContext(), "an event loop");
         ClientSockets clients = ((SocketTransport) replica.owner().transport()).clients();
-        if (tls == null && clients.loopCount <= 0) {
+        boolean onlyHandshakes = clients.loopCount <= 0;
+        if (tls == null && onlyHandshakes) {
             return listen.get();
         }
         List<SocketLoop> loops = clients.loops(replica);
-        clients.opening.set(server -> server.handler(new PortListener(server.config(), loops, readBytes, tls)));
+        OPENING.set(server -> server.handler(new PortListener(server.config(), loops, onlyHandshakes, readBytes, tls)));
         try {
             Future<T> listening = listen.get();
             // Otherwise the port would serve without TLS.
-            return clients.opening.get() == null
+            return OPENING.get() == null
                     ? listening
                     : Future.failedFuture("the port is in use, or the Vert.x on the class path does not fit");
         } finally {
-            clients.opening.remove();
+            OPENING.remove();
         }
     }
 
-    void configure(ServerBootstrap server) {
-        Consumer<ServerBootstrap> port = opening.get();
-        opening.remove();
+    static void configure(ServerBootstrap server) {
+        Consumer<ServerBootstrap> port = OPENING.get();
+        OPENING.remove();
         if (port != null) {
             port.accept(server);
         }
@@ -93,7 +95,16 @@ public final class ClientSockets {
         return loops;
     }
 
-    /** The TLS session of a connection, or null if it has none. Vert.x does not know it. */
+    /** Completes once each socket loop has read its sockets again, and the ports have got those bytes. Call it on the replica's loop. */
+    public static Future<?> readAgain(Vertx vertx) {
+        return vertx instanceof VertxInternal own && own.transport() instanceof SocketTransport transport
+                ? Future.join(transport.clients().loops.stream()
+                        .map(SocketLoop::readAgain)
+                        .toList())
+                : Future.succeededFuture();
+    }
+
+    /** The TLS session of a connection, or null if it has none. Vert.x does not know that of a {@link PortEnd}. */
     public static @Nullable SSLSession tlsOf(HttpConnection connection) {
         return sessionOf(connection);
     }
@@ -104,6 +115,7 @@ public final class ClientSockets {
     }
 
     private static @Nullable SSLSession sessionOf(Object connection) {
-        return connection instanceof ConnectionBase base && base.channel() instanceof PortEnd end ? end.tls() : null;
+        ConnectionBase base = (ConnectionBase) connection;
+        return base.channel() instanceof PortEnd end ? end.tls() : base.sslSession();
     }
 }

@@ -22,6 +22,9 @@ final class HandshakeQueue {
     /** The most steps in one iteration of the loop, and the most computations that wait for {@link #computer}. */
     static final int AT_ONCE = 4;
 
+    /** A machine has this many for each socket loop. */
+    static final int CORES = 2;
+
     private final EventLoop loop;
     private final ExecutorService computer;
     private final Deque<Runnable> begun = new ArrayDeque<>();
@@ -31,7 +34,7 @@ final class HandshakeQueue {
 
     HandshakeQueue(EventLoop loop, ThreadFactory threads) {
         this.loop = loop;
-        this.computer = Executors.newSingleThreadExecutor(threads);
+        this.computer = Executors.newFixedThreadPool(CORES, threads);
     }
 
     /** Runs {@code step} in its turn. */

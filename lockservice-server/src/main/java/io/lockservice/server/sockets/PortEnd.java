@@ -13,13 +13,15 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.SocketAddress;
 import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AlreadyConnectedException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a port has in place of a client's socket. It behaves like a socket with small buffers: the {@link SocketEnd} stops reading when the
- * port does, and writes stay incomplete while the client does not read. So the limits of the ports need not know of the other thread.
+ * port does, and writes stay incomplete while the client does not read.
  *
  * <p>Threading: the replica's loop, unless a method says otherwise.
  */
@@ -57,6 +59,11 @@ final class PortEnd extends AbstractChannel {
 
     /** How many writes at the head of Netty's outbound buffer have crossed and wait for the socket. */
     private int awaitedWrites;
+
+    /** The other writes in that buffer, which shows only its first. */
+    private final Queue<Object> unpassed = new ArrayDeque<>(1);
+
+    private boolean hasInputEnded;
 
     PortEnd(SocketEnd socket, SocketLoop loop, SocketAddress local, SocketAddress remote, @Nullable SSLSession tls) {
         super(null);
@@ -116,25 +123,27 @@ final class PortEnd extends AbstractChannel {
     // Writing
 
     @Override
-    protected void doWrite(ChannelOutboundBuffer writes) throws Exception {
+    protected Object filterOutboundMessage(Object message) {
+        unpassed.add(message);
+        return message;
+    }
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer writes) {
         // A completed write may add the next one, or close the channel.
-        while (awaitedWrites == 0
-                && writes.current() instanceof ByteBuf bytes
-                && unwrittenBytes.get() + bytes.readableBytes() <= UNWRITTEN_BYTES) {
-            int size = BUFFER_BYTES + bytes.readableBytes();
-            unwrittenBytes.addAndGet(size);
-            pass(bytes, () -> unwrittenBytes.addAndGet(-size));
-            writes.remove();
-        }
-        if (writes.size() > awaitedWrites) {
-            AtomicInteger place = new AtomicInteger();
-            writes.forEachFlushedMessage(message -> {
-                if (place.getAndIncrement() == awaitedWrites) {
-                    awaitedWrites++;
-                    pass(message, () -> loop.toPorts().add(() -> completeOldest(writes)));
-                }
-                return true;
-            });
+        while (writes.size() > awaitedWrites) {
+            Object message = unpassed.remove();
+            if (awaitedWrites == 0
+                    && message instanceof ByteBuf bytes
+                    && unwrittenBytes.get() + bytes.readableBytes() <= UNWRITTEN_BYTES) {
+                int size = BUFFER_BYTES + bytes.readableBytes();
+                unwrittenBytes.addAndGet(size);
+                pass(bytes, () -> unwrittenBytes.addAndGet(-size));
+                writes.remove();
+            } else {
+                awaitedWrites++;
+                pass(message, () -> loop.toPorts().add(() -> completeOldest(writes)));
+            }
         }
         loop.toSockets().add(socket::flush);
     }
@@ -147,9 +156,20 @@ final class PortEnd extends AbstractChannel {
     private void completeOldest(ChannelOutboundBuffer writes) {
         awaitedWrites--;
         writes.remove();
+        if (hasInputEnded) {
+            inputEnded();
+        }
     }
 
     // Closing
+
+    /** The client sends nothing more, but may still read the reply that is under way. */
+    void inputEnded() {
+        hasInputEnded = true;
+        if (awaitedWrites == 0) {
+            ended(null);
+        }
+    }
 
     /** The client has left, or the socket has failed with {@code cause}. */
     void ended(@Nullable Throwable cause) {
@@ -165,6 +185,8 @@ final class PortEnd extends AbstractChannel {
     @Override
     protected void doClose() {
         isOpen = false;
+        unpassed.clear();
+        loop.toSockets().add(socket::flush);
         loop.toSockets().add(awaitedWrites > 0 ? socket::cutOff : socket::close);
     }
 

@@ -8,24 +8,34 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each socket that a port accepts to a socket loop. The port's server gets a {@link PortEnd} instead.
+ * Gives each socket that a port accepts to a socket loop. The port's server gets a {@link PortEnd} instead, or on a small machine the
+ * socket itself after its handshake.
  *
  * <p>Threading: Vert.x's thread that accepts connections.
  */
 final class PortListener extends ChannelInboundHandlerAdapter {
     private final ServerBootstrapConfig server;
     private final List<SocketLoop> loops;
+    private final boolean onlyHandshakes;
     private final int readBytes;
     private final @Nullable PortTls tls;
     private final Semaphore handshakes;
     private int next;
 
-    PortListener(ServerBootstrapConfig server, List<SocketLoop> loops, int readBytes, @Nullable PortTls tls) {
+    PortListener(
+            ServerBootstrapConfig server,
+            List<SocketLoop> loops,
+            boolean onlyHandshakes,
+            int readBytes,
+            @Nullable PortTls tls) {
         this.server = server;
         this.loops = loops;
+        this.onlyHandshakes = onlyHandshakes;
         this.readBytes = readBytes;
         this.tls = tls;
         this.handshakes = new Semaphore(tls == null ? 0 : tls.mostHandshakes());
@@ -36,7 +46,6 @@ final class PortListener extends ChannelInboundHandlerAdapter {
         Channel socket = (Channel) accepted;
         next = (next + 1) % loops.size();
         SocketLoop loop = loops.get(next);
-        SocketEnd end = new SocketEnd(socket, loop);
         socket.config().setRecvByteBufAllocator(new ReadSizes(loop, readBytes));
         try {
             socket.config().setOptions(server.childOptions());
@@ -44,28 +53,42 @@ final class PortListener extends ChannelInboundHandlerAdapter {
             socket.unsafe().closeForcibly();
             return;
         }
+        Consumer<@Nullable SSLSession> open = addEnd(socket, loop);
         if (tls != null) {
-            socket.pipeline()
-                    .addLast(
-                            new TlsHandshake(socket, loop, tls, handshakes, session -> end.open(session, this::serve)));
+            socket.pipeline().addFirst(new TlsHandshake(socket, loop, tls, handshakes, open));
         }
-        socket.pipeline().addLast(end);
         loop.thread().execute(() -> {
             // The loop reads the socket only after this task.
             ChannelFuture unused = loop.thread().register(socket);
             if (tls == null && socket.isOpen()) {
-                end.open(null, this::serve);
+                open.accept(null);
             }
         });
     }
 
-    /** Does on the replica's loop what Netty does with an accepted socket. */
-    private void serve(PortEnd connection) {
-        connection.pipeline().addLast(server.childHandler());
+    /** Adds the handler that gets the client's requests. Returns the action that connects it to the port. */
+    private Consumer<@Nullable SSLSession> addEnd(Channel socket, SocketLoop loop) {
+        if (onlyHandshakes) {
+            SocketMove move = new SocketMove(socket, loop);
+            socket.pipeline().addLast(move);
+            return session -> move.begin(this::serve);
+        }
+        SocketEnd end = new SocketEnd(socket, loop);
+        socket.pipeline().addLast(end);
+        return session -> end.open(session, this::serve);
+    }
+
+    /** Does on the replica's loop what Netty does with an accepted socket. Returns false if the connection is closed instead. */
+    private boolean serve(Channel connection) {
         try {
-            ChannelFuture unused = server.childGroup().register(connection);
+            if (!server.childGroup().register(connection).isSuccess()) {
+                return false;
+            }
+            connection.pipeline().addLast(server.childHandler());
+            return true;
         } catch (IllegalStateException serverIsClosed) {
             connection.unsafe().closeForcibly();
+            return false;
         }
     }
 }

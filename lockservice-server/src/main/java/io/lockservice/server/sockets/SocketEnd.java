@@ -68,7 +68,7 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            ended(null);
+            loop.toPorts().add(port()::inputEnded);
         }
     }
 

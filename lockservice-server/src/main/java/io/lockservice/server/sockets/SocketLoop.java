@@ -31,6 +31,15 @@ record SocketLoop(
         return task -> new FastThreadLocalThread(task, name);
     }
 
+    /** See {@link ClientSockets#readAgain}. */
+    Future<Void> readAgain() {
+        Promise<Void> read = Promise.promise();
+        toSockets.add(() -> {
+            var unused = thread.schedule(() -> toPorts.add(read::complete), 0, TimeUnit.NANOSECONDS);
+        });
+        return read.future();
+    }
+
     /** Writes the last replies, closes all sockets and ends the threads. Call it on the replica's loop. */
     Future<Void> close() {
         Promise<Void> ended = Promise.promise();

@@ -40,7 +40,7 @@ public class SocketTransport implements Transport, io.vertx.core.spi.transport.T
     @Override
     public void configure(TcpConfig options, boolean isDomainSocket, ServerBootstrap server) {
         usual.configure(options, isDomainSocket, server);
-        clients.configure(server);
+        ClientSockets.configure(server);
     }
 
     @Override

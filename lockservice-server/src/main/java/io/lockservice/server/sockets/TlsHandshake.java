@@ -12,6 +12,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,7 +36,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private final PortTls port;
     private final Semaphore places;
     private final boolean hasPlace;
-    private final Consumer<SSLSession> onSuccess;
+    private final Consumer<@Nullable SSLSession> onSuccess;
     private final String address;
     private final Runnable step = this::step;
     private @Nullable Future<?> silence;
@@ -43,7 +44,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private @Nullable SslHandler tls;
 
     /** Takes one of the {@code places} until the handshake has ended. */
-    TlsHandshake(Channel socket, SocketLoop loop, PortTls port, Semaphore places, Consumer<SSLSession> onSuccess) {
+    TlsHandshake(
+            Channel socket, SocketLoop loop, PortTls port, Semaphore places, Consumer<@Nullable SSLSession> onSuccess) {
         this.socket = socket;
         this.loop = loop;
         this.port = port;
@@ -58,10 +60,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         if (hasPlace) {
-            silence = loop.thread().schedule(() -> socket.close(), TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            silence = loop.thread().schedule(this::close, TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } else {
             report("too many connections are in their TLS handshake; raise http.maxConnections");
-            ChannelFuture unused = socket.close();
+            close();
         }
     }
 
@@ -121,7 +123,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
 
     private SslHandler begin(ChannelHandlerContext context) {
-        SslHandler handler = port.context().get().newHandler(socket.alloc(), loop.handshakes()::compute);
+        SslHandler handler = port.context().get().newHandler(socket.alloc(), this::compute);
         handler.setHandshakeTimeoutMillis(TIMEOUT_MS);
         if (!port.joinsWrites()) {
             handler.setWrapDataSize(0);
@@ -130,13 +132,21 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         // This listener runs before the first decrypted byte passes.
         handler.handshakeFuture().addListener(ended -> {
             if (ended.isSuccess()) {
-                onSuccess.accept(handler.engine().getSession());
                 loop.thread().execute(this::leave);
+                onSuccess.accept(handler.engine().getSession());
             } else {
                 report(explain(ended.cause()));
             }
         });
         return handler;
+    }
+
+    /** A client of TLS 1.2 could ask for further handshakes, which would not wait for their turn. */
+    private void compute(Runnable task) {
+        if (tls != null && tls.handshakeFuture().isDone()) {
+            throw new RejectedExecutionException("this port does not renegotiate TLS; open a new connection");
+        }
+        loop.handshakes().compute(task);
     }
 
     /** Passes on the first request, if it has arrived meanwhile. */
@@ -153,6 +163,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
                 ? ""
                 : "its TLS handshake has failed: " + (cause.getMessage() == null ? "it has left" : cause.getMessage())
                         + "; the client needs a valid certificate of tls.authority, must trust that authority, and must use a host name that is in tls.certificate";
+    }
+
+    private void close() {
+        ChannelFuture unused = socket.close();
     }
 
     private void report(String why) {

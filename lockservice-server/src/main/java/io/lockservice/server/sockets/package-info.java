@@ -3,7 +3,7 @@
  *
  * <p>A connection has two ends. {@code SocketEnd} reads and writes the socket on a {@code SocketLoop}. {@code PortEnd} is the channel that
  * the port sees on the replica's loop. They talk through a {@code Crossing} in each direction. With TLS, a {@code TlsHandshake} comes
- * first, and the port sees only the connections that pass it.
+ * first, and the port sees only the connections that pass it. On a small machine, {@code SocketMove} replaces the two ends.
  */
 @NullMarked
 package io.lockservice.server.sockets;

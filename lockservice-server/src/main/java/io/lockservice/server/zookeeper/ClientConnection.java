@@ -419,7 +419,8 @@ final class ClientConnection {
         rest = null;
         frame = null;
         List.of(memory, pausedMemory, place).forEach(FairLimiter.Part::giveAll);
-        // Vert.x would wait until the client has read everything, which it may never do.
+        // Vert.x passes on its queue. Then it would wait until the client has read everything, which it may never do.
+        socket.close();
         netty().flush();
         netty().pipeline().firstContext().close().addListener(closed -> {});
         server.closed(this, session);

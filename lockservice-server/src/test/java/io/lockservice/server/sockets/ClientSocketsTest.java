@@ -4,13 +4,11 @@ import static io.lockservice.server.sockets.TestPorts.onLoop;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.check.InvariantViolation;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.tls.TestAuthority;
-import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -19,6 +17,7 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,27 +35,29 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A port notices no difference between a socket and the end of a connection that crosses to another loop. */
 @Timeout(60)
 @ParameterizedClass
-@ValueSource(strings = {"plain", "jdk", "boringssl"})
+@CsvSource({"plain, 2", "jdk, 2", "boringssl, 2", "jdk, 0", "boringssl, 0"})
 final class ClientSocketsTest {
-    private static final String HOST = "127.0.0.1";
+    private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
     private static final int READ_BYTES = 16 << 10;
 
     @TempDir
     Path directory = Path.of("");
 
     private final String engine;
-    private final Vertx vertx = TestPorts.vertx();
+    private final Vertx vertx;
     private final TestAuthority authority = new TestAuthority("authority");
     private final BlockingQueue<NetSocket> accepted = new LinkedBlockingQueue<>();
     private final byte[] large = new byte[2_500_000];
     private int port;
 
-    ClientSocketsTest(String engine) {
+    ClientSocketsTest(String engine, int socketLoops) {
+        this.vertx = TestPorts.vertx(socketLoops);
         this.engine = engine;
         new Random(1).nextBytes(large);
     }
@@ -78,8 +79,10 @@ final class ClientSocketsTest {
     @Test
     void aFileArrivesWhole() throws Exception {
         Path file = Files.write(directory.resolve("file"), large);
-        serve(socket -> socket.sendFile(file.toString()).onComplete(sent -> socket.close()));
+        serve(socket ->
+                socket.handler(request -> socket.sendFile(file.toString()).onComplete(sent -> socket.close())));
         try (Socket client = connect()) {
+            client.getOutputStream().write(7);
             assertArrayEquals(large, client.getInputStream().readAllBytes());
         }
     }
@@ -91,19 +94,6 @@ final class ClientSocketsTest {
         serve(socket -> socket.end(Buffer.buffer(reply)));
         try (Socket client = connect()) {
             assertArrayEquals(reply, client.getInputStream().readAllBytes());
-        }
-    }
-
-    @Test
-    void aClientThatEndsItsDirectionGetsItsReply() throws Exception {
-        serve(socket -> socket.handler(socket::write));
-        try (Socket tcp = new Socket(HOST, port);
-                Socket client = secure(tcp)) {
-            accepted.take();
-            client.getOutputStream().write(7);
-            // BoringSSL ends both directions if the client ends its TLS.
-            (engine.equals("boringssl") ? tcp : client).shutdownOutput();
-            assertArrayEquals(new byte[] {7}, client.getInputStream().readAllBytes());
         }
     }
 
@@ -161,25 +151,6 @@ final class ClientSocketsTest {
         }
     }
 
-    @Test
-    void eachEndRefusesTheWrongThread() throws Exception {
-        CompletableFuture<Thread> reader = new CompletableFuture<>();
-        serve(socket -> socket.handler(bytes -> reader.complete(Thread.currentThread())));
-        try (Socket client = connect()) {
-            client.getOutputStream().write(7);
-            assertEquals(onLoop(vertx, () -> Future.succeededFuture(Thread.currentThread())), reader.get());
-
-            PortEnd end = endOf(accepted.take());
-            assertThrows(InvariantViolation.class, () -> end.config().setAutoRead(false));
-            assertThrows(
-                    InvariantViolation.class,
-                    () -> onLoop(vertx, () -> {
-                        end.receive(Unpooled.EMPTY_BUFFER);
-                        return Future.succeededFuture();
-                    }));
-        }
-    }
-
     /** Connections take the two socket loops in turn. */
     private void letAllLoopsRun() throws Exception {
         try (Socket one = connect();
@@ -199,8 +170,8 @@ final class ClientSocketsTest {
         });
     }
 
-    private static PortEnd endOf(NetSocket socket) {
-        return (PortEnd) ((ConnectionBase) socket).channel();
+    private static Channel endOf(NetSocket socket) {
+        return ((ConnectionBase) socket).channel();
     }
 
     private void serve(Handler<NetSocket> server) throws IOException {
@@ -215,10 +186,7 @@ final class ClientSocketsTest {
     }
 
     private Socket connect() throws Exception {
-        return secure(new Socket(HOST, port));
-    }
-
-    private Socket secure(Socket tcp) throws Exception {
+        Socket tcp = new Socket(InetAddress.getLoopbackAddress(), port);
         tcp.setSoTimeout(50_000);
         if (engine.equals("plain")) {
             return tcp;

@@ -12,9 +12,14 @@ public final class TestPorts {
 
     /** An instance with one event loop, like that of a replica. */
     public static Vertx vertx() {
+        return vertx(2);
+    }
+
+    /** The same with another number of socket loops. With 0, only handshakes leave the event loop. */
+    public static Vertx vertx(int socketLoops) {
         return Vertx.builder()
                 .with(new VertxOptions().setEventLoopPoolSize(1))
-                .withTransport(new SocketTransport(2))
+                .withTransport(new SocketTransport(socketLoops))
                 .build();
     }
 

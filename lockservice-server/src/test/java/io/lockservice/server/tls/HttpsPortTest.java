@@ -1,6 +1,7 @@
 package io.lockservice.server.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,10 +16,12 @@ import io.netty.handler.ssl.OpenSslContext;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,15 +49,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that tells each client its name. */
 @Timeout(60)
 @ParameterizedClass
-@ValueSource(strings = {"jdk", "boringssl"})
+@CsvSource({"jdk, 0", "jdk, 2", "boringssl, 0", "boringssl, 2"})
 class HttpsPortTest {
     private static final String TO_PLAIN_HTTP = "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n";
 
@@ -64,16 +67,20 @@ class HttpsPortTest {
     Path directory = Path.of("");
 
     private final TestAuthority authority = new TestAuthority("authority");
-    private final Vertx vertx = TestPorts.vertx();
+    private final Vertx vertx;
+    private final String engine;
     private @Nullable HttpServer server;
     private @Nullable ReplicaTls tls;
 
-    @Parameter
-    String engine = "";
+    HttpsPortTest(String engine, int socketLoops) {
+        this.engine = engine;
+        this.vertx = TestPorts.vertx(socketLoops);
+    }
 
     @BeforeEach
     void start() throws Exception {
-        HttpServerOptions options = new HttpServerOptions().setHost("127.0.0.1").setPort(0);
+        HttpServerOptions options =
+                new HttpServerOptions().setHost("127.0.0.1").setPort(0).setHttp2ClearTextEnabled(false);
         tls = ReplicaTls.open(TestAuthority.withEngine(authority.replicas(directory, true, 1), engine), 1);
         PortTls port = new PortTls(tls::forClients, TO_PLAIN_HTTP, MAX_HANDSHAKES, true, (address, why) -> {});
         HttpServer opening = vertx.createHttpServer(options)
@@ -159,6 +166,20 @@ class HttpsPortTest {
         long endMs = owner.certificate().getNotAfter().toInstant().toEpochMilli();
         assertNull(Objects.requireNonNull(tls).whyEnded(owner.chain(), endMs - 1));
         assertEquals("has expired", tls.whyEnded(owner.chain(), endMs));
+    }
+
+    @Test
+    void aSecondHandshakeEndsTheConnection() throws Exception {
+        try (SSLSocket socket =
+                (SSLSocket) authority.trustedBy(null).getSocketFactory().createSocket("127.0.0.1", port())) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            socket.setSoTimeout(50_000);
+            socket.startHandshake();
+            socket.startHandshake();
+            IOException end =
+                    assertThrows(IOException.class, () -> new DataInputStream(socket.getInputStream()).readByte());
+            assertFalse(end instanceof SocketTimeoutException);
+        }
     }
 
     @Test

@@ -141,7 +141,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
                 assemble(frame);
             } else if (frame instanceof BinaryWebSocketFrame) {
                 listener.refused("a message is text, and not binary");
-            } else if (frame instanceof PingWebSocketFrame) {
+            } else if (frame instanceof PingWebSocketFrame && netty.channel().isWritable()) {
                 ChannelFuture unused = netty.writeAndFlush(
                         new PongWebSocketFrame(frame.content().retain()));
             }

@@ -1,0 +1,72 @@
+package io.lockservice.server.sockets;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.stream.ChunkedWriteHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Predicate;
+
+/**
+ * Moves a socket to the replica's loop after its handshake, on a machine whose cores are too few for a {@link SocketEnd}.
+ *
+ * <p>Threading: the loop that has the socket.
+ */
+final class SocketMove extends ChannelInboundHandlerAdapter {
+    private final Channel socket;
+    private final SocketLoop loop;
+
+    /** What was decrypted before the port had the socket. */
+    private final Queue<Object> early = new ArrayDeque<>(1);
+
+    SocketMove(Channel socket, SocketLoop loop) {
+        this.socket = socket;
+        this.loop = loop;
+    }
+
+    /** {@code server} gets the socket on the replica's loop, and says whether it has taken it. */
+    void begin(Predicate<Channel> server) {
+        socket.deregister().addListener(left -> {
+            if (socket.isOpen()) {
+                loop.toPorts().add(() -> arrive(server));
+            }
+        });
+    }
+
+    private void arrive(Predicate<Channel> server) {
+        if (!server.test(socket)) {
+            dropEarly();
+            return;
+        }
+        // Vert.x sends files through this handler, and adds it only to connections with its own TLS.
+        socket.pipeline().addBefore(socket.pipeline().lastContext().name(), null, new ChunkedWriteHandler());
+        ChannelHandlerContext context = socket.pipeline().context(this);
+        while (!early.isEmpty() && socket.isOpen()) {
+            context.fireChannelRead(early.remove());
+        }
+        context.fireChannelReadComplete().pipeline().remove(this);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+        early.add(bytes);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        ChannelFuture unused = context.close();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        dropEarly();
+    }
+
+    private void dropEarly() {
+        early.forEach(ReferenceCountUtil::release);
+        early.clear();
+    }
+}
