@@ -39,6 +39,7 @@ class RollingChangeTest {
             "tls.key",
             "tls.authority",
             "tls.withdrawn",
+            "tls.engine",
             "tls.http");
 
     @Test
