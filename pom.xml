@@ -647,7 +647,7 @@
             <!-- A test that hangs fails with a dump of all threads, also if it ignores interrupts. -->
             <systemPropertyVariables>
               <!-- Replicas in the JVM of a test use a socket loop on every machine. Those in their own processes follow the cores. -->
-              <lockservice.socketLoops>1</lockservice.socketLoops>
+              <io.lockservice.socketLoops>1</io.lockservice.socketLoops>
               <sim.seeds>${sim.seeds}</sim.seeds>
               <fuzz.percent>${fuzz.percent}</fuzz.percent>
               <!-- Vert.x passes each key through a key store in memory, whose password would be hashed 10,000 times. -->
