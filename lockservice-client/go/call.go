@@ -189,8 +189,8 @@ func (k *call) start(at *replica, isRepeated bool) {
 		// A firewall may have dropped all connections.
 		at.transport.CloseIdleConnections()
 	}
-	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), dialLimit{}, limit), limit)
-	request := k.template.Clone(ctx)
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	request := k.template.Clone(context.WithValue(ctx, attemptContext{}, ctx))
 	// A replica without a leader must say so before the call ends.
 	serverMs := longer(time.Millisecond, shorter(shorter(left, k.timeout)*3/4, time.Minute)).Milliseconds()
 	request.Header.Set("Lockservice-Timeout-Ms", strconv.FormatInt(serverMs, 10))

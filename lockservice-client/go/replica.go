@@ -21,6 +21,7 @@ type replica struct {
 	index     int32
 	address   string
 	transport *http.Transport
+	dials     turns
 	// heard is when it has last answered anything.
 	heard atomic.Pointer[time.Time]
 	// resuming has the TLS session. Go finds one by the host alone, so replicas cannot share a cache.
@@ -47,7 +48,7 @@ func stamp(moment *atomic.Pointer[time.Time]) {
 }
 
 func newReplica(c *cell, index int) *replica {
-	r := &replica{cell: c, index: int32(index), address: c.options.Cell[index]}
+	r := &replica{cell: c, index: int32(index), address: c.options.Cell[index], dials: make(turns, mostAtOnce)}
 	r.transport = &http.Transport{
 		DialContext:         r.dial,
 		DialTLSContext:      r.dial,
@@ -59,12 +60,21 @@ func newReplica(c *cell, index int) *replica {
 	return r
 }
 
-// dialLimit is the key under which the context of a request has the time for its connection.
-type dialLimit struct{}
+// attemptContext is the key for the context of an attempt. From Go 1.23 on, dial gets only the values of that.
+type attemptContext struct{}
 
 // dial goes on when its request has ended, because the next one can use the connection.
 func (r *replica) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: ctx.Value(dialLimit{}).(time.Duration)}
+	asker := ctx.Value(attemptContext{}).(context.Context)
+	// Go dials for each request that finds no idle connection, although most get one a moment later.
+	// So a further dial waits a little, and is dropped if its request ends meanwhile.
+	if r.dials.take(asker, late) {
+		defer r.dials.giveBack()
+	} else if err := asker.Err(); err != nil {
+		return nil, err
+	}
+	deadline, _ := asker.Deadline()
+	dialer := &net.Dialer{Deadline: deadline}
 	if !strings.HasPrefix(r.address, "https") {
 		return dialer.Dial(network, address)
 	}
