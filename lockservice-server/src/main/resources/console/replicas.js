@@ -63,7 +63,7 @@ export function Replicas({cell, user}) {
 function heard(listener, sender) {
     if (listener.id === sender.id) return '–';
     const link = listener.hears.find(each => each.replica === sender.id);
-    if (!link) return html`<${Badge}>unknown<//>`;
+    if (!link) return html`<${Badge}>no report<//>`;
     if (!link.heard) return html`<${Badge} level="bad">no<//>`;
     return link.roundTripMs === null ? html`<${Badge} level="warn">one way<//>` : `${count(link.roundTripMs)} ms`;
 }
