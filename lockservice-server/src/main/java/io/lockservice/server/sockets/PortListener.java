@@ -3,7 +3,6 @@ package io.lockservice.server.sockets;
 import io.netty.bootstrap.ServerBootstrapConfig;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.List;
@@ -54,13 +53,16 @@ final class PortListener extends ChannelInboundHandlerAdapter {
             return;
         }
         Consumer<@Nullable SSLSession> open = addEnd(socket, loop);
-        if (tls != null) {
-            socket.pipeline().addFirst(new TlsHandshake(socket, loop, tls, handshakes, open));
+        TlsHandshake handshake = tls == null ? null : new TlsHandshake(socket, loop, tls, handshakes, open);
+        if (handshake != null) {
+            socket.pipeline().addFirst(handshake);
         }
         loop.thread().execute(() -> {
             // The loop reads the socket only after this task.
-            ChannelFuture unused = loop.thread().register(socket);
-            if (tls == null && socket.isOpen()) {
+            boolean hasFailed = loop.thread().register(socket).cause() != null;
+            if (handshake != null && hasFailed) {
+                handshake.end();
+            } else if (handshake == null && socket.isOpen()) {
                 open.accept(null);
             }
         });

@@ -4,6 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
@@ -48,6 +50,13 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
             context.fireChannelRead(early.remove());
         }
         context.fireChannelReadComplete().pipeline().remove(this);
+        // Vert.x expects a socket to close when its input ends.
+        socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+        if (((DuplexChannel) socket).isInputShutdown()) {
+            socket.eventLoop().execute(() -> {
+                ChannelFuture unused = socket.close();
+            });
+        }
     }
 
     @Override

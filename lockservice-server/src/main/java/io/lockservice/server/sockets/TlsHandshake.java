@@ -7,6 +7,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
@@ -28,6 +30,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     /** A client has this long for its first byte, and again for its handshake. The wait for its first turn does not count. */
     private static final long TIMEOUT_MS = 10_000;
 
+    /** After the end of its input, a handshake has this long to finish with the bytes that have arrived. */
+    private static final long AFTER_INPUT_MS = 3_000;
+
     /** Reading goes on up to this size, so that a client that gives up is noticed before its turn. */
     private static final int HELD_BYTES = 4 << 10;
 
@@ -42,6 +47,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> silence;
     private @Nullable ByteBuf held;
     private @Nullable SslHandler tls;
+    private boolean hasInputEnded;
 
     /** Takes one of the {@code places} until the handshake has ended. */
     TlsHandshake(
@@ -69,10 +75,28 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        loop.handshakes().remove(step);
+        end();
+    }
+
+    /** Gives back its place and its turn. */
+    void end() {
+        if (held != null) {
+            loop.handshakes().remove(step);
+        }
         if (silence != null) {
             silence.cancel(false);
+        }
+        if (hasPlace) {
             places.release();
+        }
+    }
+
+    /** With TLS 1.3, a client can send its request and end its direction before this side has finished the handshake. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            hasInputEnded = true;
+            silence = loop.thread().schedule(this::close, AFTER_INPUT_MS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -128,6 +152,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         if (!port.joinsWrites()) {
             handler.setWrapDataSize(0);
         }
+        socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         socket.pipeline().addAfter(context.name(), null, handler);
         // This listener runs before the first decrypted byte passes.
         handler.handshakeFuture().addListener(ended -> {
@@ -154,6 +179,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         step();
         if (socket.isActive()) {
             socket.pipeline().remove(this);
+            if (hasInputEnded) {
+                socket.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+            }
         }
     }
 

@@ -98,6 +98,20 @@ final class ClientSocketsTest {
     }
 
     @Test
+    void aClientMayEndItsDirectionRightAfterItsFirstRequest() throws Exception {
+        serve(socket -> socket.handler(socket::write));
+        for (int request = 0; request < 20; request++) {
+            Socket tcp = new Socket(InetAddress.getLoopbackAddress(), port);
+            try (Socket client = over(tcp)) {
+                client.getOutputStream().write(request);
+                tcp.shutdownOutput();
+                assertArrayEquals(
+                        new byte[] {(byte) request}, client.getInputStream().readAllBytes());
+            }
+        }
+    }
+
+    @Test
     void aPortThatPausesGetsAtMostOneMoreRead() throws Exception {
         AtomicLong received = new AtomicLong();
         CompletableFuture<Long> all = new CompletableFuture<>();
@@ -186,7 +200,10 @@ final class ClientSocketsTest {
     }
 
     private Socket connect() throws Exception {
-        Socket tcp = new Socket(InetAddress.getLoopbackAddress(), port);
+        return over(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    private Socket over(Socket tcp) throws Exception {
         tcp.setSoTimeout(50_000);
         if (engine.equals("plain")) {
             return tcp;
