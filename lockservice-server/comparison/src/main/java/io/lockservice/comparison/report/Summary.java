@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The medians of all rounds. Disturbed rounds count too, so that all systems are compared at the same times. */
 record Summary(List<Measurement> measurements) {
-    /** The median of a figure, or null if it was not measured. */
+    /** The median of a figure, or null if it was not measured. Harm that is counted shows its worst round, which a median would hide. */
     @Nullable
     Double median(Key key, Figure figure) {
         double[] sorted = of(key).filter(each -> each.figures().containsKey(figure))
@@ -22,6 +22,9 @@ record Summary(List<Measurement> measurements) {
         int middle = sorted.length / 2;
         if (sorted.length == 0) {
             return null;
+        }
+        if (figure == Figure.LEADER_CHANGES || figure == Figure.LOST_SESSIONS) {
+            return sorted[sorted.length - 1];
         }
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }

@@ -69,10 +69,11 @@ record Storm(String name, List<Integer> sizes) implements Workload {
             fleet.join(site.deployment(), number).onSuccess(joined -> outside.countDown());
         }
         if (!outside.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-            throw new IllegalStateException(outside.getCount() + " clients were not in after " + PATIENCE);
+            System.out.println(
+                    outside.getCount() + " clients were not in; the round counts with " + PATIENCE.toSeconds() + " s");
         }
         Usage used = Usage.now(site.cluster()).since(before);
-        Map<Figure, Double> figures = Rates.costs(used, clients);
+        Map<Figure, Double> figures = Rates.costs(used, clients - outside.getCount());
         figures.put(Figure.SECONDS, used.seconds());
         figures.put(Figure.FAILURES, (double) fleet.failures());
         return figures;

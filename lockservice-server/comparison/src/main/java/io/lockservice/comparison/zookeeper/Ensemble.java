@@ -72,7 +72,7 @@ public final class Ensemble implements Deployment {
                 config.toString());
     }
 
-    /** The values of ZooKeeper's own example, without its limits for leases and for connections from one address. */
+    /** The values of ZooKeeper's own example, without its limits for leases and for connections. */
     private String config(int server, Path data) {
         String members = IntStream.range(0, servers())
                 .mapToObj(i -> "server.%d=127.0.0.1:%d:%d\n".formatted(i + 1, peers.get(i), elections.get(i)))
@@ -85,6 +85,7 @@ public final class Ensemble implements Deployment {
                 clientPort=%d
                 clientPortAddress=127.0.0.1
                 maxClientCnxns=0
+                clientPortListenBacklog=4096
                 maxSessionTimeout=%d
                 admin.enableServer=false
                 4lw.commands.whitelist=srvr
