@@ -108,6 +108,11 @@ public final class Admission {
         return limiter(limit).limit();
     }
 
+    /** The sum of all replies that {@link ReplyMemory} has counted since the start. */
+    public long replyBytesSoFar() {
+        return replies.bytesSoFar();
+    }
+
     /** The limiter for the health checks. They have their own thread, so each use must hold its monitor. */
     public FairLimiter checkConnections() {
         return limiter(Limit.CHECK_CONNECTIONS);

@@ -27,9 +27,15 @@ public final class ReplyMemory {
     /** The client that counts with less than it has, or null. */
     private @Nullable Reader oversized;
 
+    private long bytesSoFar;
+
     ReplyMemory(FairLimiter room, Consumer<Tenant> onCutOff) {
         this.room = room;
         this.onCutOff = onCutOff;
+    }
+
+    long bytesSoFar() {
+        return bytesSoFar;
     }
 
     private long half() {
@@ -68,6 +74,7 @@ public final class ReplyMemory {
             if (isGone) {
                 return;
             }
+            bytesSoFar += more;
             count(bytes + more);
             behind.add(this);
             // The last client stays. Other limits keep it from asking for more.

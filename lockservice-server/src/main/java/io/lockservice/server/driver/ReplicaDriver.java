@@ -592,7 +592,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             vertx.setTimer(
                     listenMs,
                     listened ->
-                            ClientSockets.readAgain(vertx).onComplete(read -> context.runOnContext(here -> turn())));
+                            ClientSockets.awaitTurn(vertx).onComplete(read -> context.runOnContext(here -> turn())));
             return;
         }
         try {

@@ -95,11 +95,14 @@ public final class ClientSockets {
         return loops;
     }
 
-    /** Completes once each socket loop has read its sockets again, and the ports have got those bytes. Call it on the replica's loop. */
-    public static Future<?> readAgain(Vertx vertx) {
+    /**
+     * Completes once each socket loop has tried its writes and read its sockets again, and the ports have got the results. Call it on the
+     * replica's loop.
+     */
+    public static Future<?> awaitTurn(Vertx vertx) {
         return vertx instanceof VertxInternal own && own.transport() instanceof SocketTransport transport
                 ? Future.join(transport.clients().loops.stream()
-                        .map(SocketLoop::readAgain)
+                        .map(SocketLoop::awaitTurn)
                         .toList())
                 : Future.succeededFuture();
     }

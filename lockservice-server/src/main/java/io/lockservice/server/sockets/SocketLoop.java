@@ -31,8 +31,8 @@ record SocketLoop(
         return task -> new FastThreadLocalThread(task, name);
     }
 
-    /** See {@link ClientSockets#readAgain}. */
-    Future<Void> readAgain() {
+    /** See {@link ClientSockets#awaitTurn}. */
+    Future<Void> awaitTurn() {
         Promise<Void> read = Promise.promise();
         toSockets.add(() -> {
             var unused = thread.schedule(() -> toPorts.add(read::complete), 0, TimeUnit.NANOSECONDS);

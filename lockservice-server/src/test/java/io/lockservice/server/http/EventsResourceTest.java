@@ -13,8 +13,11 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
+import io.lockservice.server.admission.Caller;
 import io.lockservice.server.channel.ChannelClient;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -128,6 +131,33 @@ final class EventsResourceTest extends ResourceTest {
             read.answer().accept(new Answer(page, 43, 7, 1, 2));
 
             assertEquals(44, channel.reply(poll).json().getLong("revision"));
+        }
+    }
+
+    @Test
+    void watchersGetRepliesThatTogetherExceedTheFreeMemory() throws IOException {
+        Event[] events = Collections.nCopies(450, CHANGED).toArray(Event[]::new);
+        List<Wire> watchers = new ArrayList<>();
+        List<ScriptedReplica.Asked> reads = new ArrayList<>();
+        replica.keepSilent();
+        for (int i = 0; i < 100; i++) {
+            watchers.add(server.connect()
+                    .send(Wire.request("GET", EVENTS + i + "&since=42&waitMs=30000", new byte[0], JSON)));
+            reads.add(replica.next());
+        }
+
+        server.onLoop(() -> {
+            Caller slow = server.admission().connect("127.0.0.1", "slow");
+            while (server.everybody().hasRoomForReply(2_000_000)) {
+                slow.replyReader(() -> {}).waits(100_000);
+            }
+            reads.forEach(read -> answer(read, 43, true, events));
+        });
+
+        for (Wire watcher : watchers) {
+            try (watcher) {
+                assertEquals(200, watcher.read().status());
+            }
         }
     }
 

@@ -116,6 +116,14 @@ final class HttpApiFixture implements AutoCloseable {
         return admission.connect("127.0.0.1", "no socket").as(Identity.EVERYBODY);
     }
 
+    /** Runs {@code work} in one turn of the server's event loop. */
+    void onLoop(Runnable work) {
+        TestPorts.onLoop(vertx, () -> {
+            work.run();
+            return io.vertx.core.Future.succeededFuture();
+        });
+    }
+
     Wire connect() throws IOException {
         return new Wire(server.actualPort());
     }

@@ -57,7 +57,7 @@ final class PortEndTest {
             client.getOutputStream().write(7);
             assertEquals(
                     reader.get(),
-                    onLoop(vertx, () -> ClientSockets.readAgain(vertx).map(read -> Thread.currentThread())));
+                    onLoop(vertx, () -> ClientSockets.awaitTurn(vertx).map(read -> Thread.currentThread())));
 
             PortEnd end = (PortEnd) accepted.get().channel();
             assertThrows(InvariantViolation.class, () -> end.config().setAutoRead(false));

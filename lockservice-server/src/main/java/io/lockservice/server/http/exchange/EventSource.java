@@ -91,7 +91,7 @@ public final class EventSource {
 
     /** The second half: runs {@code next} unless the answer is a refusal, or the credentials of this request have ended. */
     public void deliver(Request.Read what, Answer answer, Runnable next, BiConsumer<Answer, Problem> failed) {
-        exchange.onEventLoop(() -> {
+        Runnable reply = () -> {
             if (answer.reply() instanceof Reply.Failed refused) {
                 exchange.rememberRefused(what);
                 failed.accept(answer, refused.problem());
@@ -100,7 +100,8 @@ public final class EventSource {
             } else {
                 next.run();
             }
-        });
+        };
+        exchange.onEventLoop(() -> server.waits().fanOut().add(context, () -> exchange.guard(reply)));
     }
 
     /** The answer of this replica's present state, if that is newer than its {@code answer} and can tell at once. Else {@code answer}. */

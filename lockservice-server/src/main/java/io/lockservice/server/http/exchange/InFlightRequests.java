@@ -6,6 +6,7 @@ import io.vertx.core.Vertx;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of a server that wait, and whose callers can lose their credentials or a right in the meantime. */
@@ -16,7 +17,17 @@ public final class InFlightRequests {
     private static final long MOST_ENTRIES = 100_000;
 
     private final Set<InFlightRequest> all = new LinkedHashSet<>();
+    private final FanOut fanOut;
     private @Nullable LoopThrottler turns;
+
+    /** {@code replyBytes} is the sum of all large replies since the start. */
+    public InFlightRequests(LongSupplier replyBytes) {
+        this.fanOut = new FanOut(replyBytes);
+    }
+
+    FanOut fanOut() {
+        return fanOut;
+    }
 
     /** Spreads the replies to waits that end together. {@code loop} is the event loop of all requests. */
     LoopThrottler turns(Context loop) {
