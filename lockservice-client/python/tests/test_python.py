@@ -14,24 +14,15 @@ from concurrent.futures import ThreadPoolExecutor
 import lockservice
 
 
-class PythonTest(unittest.TestCase):
+class CellTest(unittest.TestCase):
     def setUp(self) -> None:
         self.client = lockservice.Client(lease=600, timeout=60)
         self.addCleanup(self.client.close)
         self.name = f"/ls/local/python/{self.id()}"
 
-    def waiters(self) -> int:
-        return len(self.client.request("GET", f"/v1/locks{self.name}").json()["waiters"])
 
-    def test_threads_exclude_each_other(self) -> None:
-        def add(_: int) -> None:
-            with self.client.lock(self.name + "-lock"):
-                self.client.write(self.name, str(int(self.client.read(self.name).text) + 1))
-
-        self.client.write(self.name, "0")
-        with ThreadPoolExecutor(5) as threads:
-            list(threads.map(add, range(10)))
-        self.assertEqual("10", self.client.read(self.name).text)
+class ForkTest(CellTest):
+    """Needs a cell without TLS, because a child can hang in OpenSSL if a thread of its parent was there."""
 
     def test_a_child_has_no_lock_of_its_parent_and_can_take_its_own(self) -> None:
         with self.client.lock(self.name) as held:
@@ -47,6 +38,21 @@ class PythonTest(unittest.TestCase):
                     os._exit(status)
             self.assertEqual(0, os.waitpid(child, 0)[1])
             self.client.write(self.name + "-file", "", sequencer=held.sequencer)
+
+
+class PythonTest(CellTest):
+    def waiters(self) -> int:
+        return len(self.client.request("GET", f"/v1/locks{self.name}").json()["waiters"])
+
+    def test_threads_exclude_each_other(self) -> None:
+        def add(_: int) -> None:
+            with self.client.lock(self.name + "-lock"):
+                self.client.write(self.name, str(int(self.client.read(self.name).text) + 1))
+
+        self.client.write(self.name, "0")
+        with ThreadPoolExecutor(5) as threads:
+            list(threads.map(add, range(10)))
+        self.assertEqual("10", self.client.read(self.name).text)
 
     def test_a_cancelled_task_leaves_the_queue_and_a_second_use_takes_nothing(self) -> None:
         async def take(lock: lockservice.Lock) -> None:

@@ -522,4 +522,12 @@ class ScenariosTest {
             });
         }
     }
+
+    @Test
+    void aPythonProgramCanFork() throws Exception {
+        Language.shell(
+                Path.of("python"),
+                Map.of("LOCKSERVICE_CELL", String.join(",", cell.urls())),
+                "python3 -m unittest tests.test_python.ForkTest");
+    }
 }

@@ -152,10 +152,13 @@ class SecuredScenariosTest {
         }
     }
 
-    /** What only one language has, such as forks and cancellation, is tested in that language. */
+    /** What only one language has, such as cancellation, is tested in that language. */
     @ParameterizedTest
     @ValueSource(
-            strings = {"cd python; python3 -m unittest tests/test_python.py", "cd node; node --test test/node.test.js"})
+            strings = {
+                "cd python; python3 -m unittest tests.test_python.PythonTest",
+                "cd node; node --test test/node.test.js"
+            })
     void theTestsOfALanguagePass(String command) throws Exception {
         Language.shell(Path.of("."), cell.asOperator(), command);
     }
