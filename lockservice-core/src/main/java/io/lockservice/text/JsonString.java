@@ -8,7 +8,17 @@ public final class JsonString {
 
     /** {@code text} in quotes, with the escapes that JSON requires (RFC 8259, section 7). */
     public static String of(String text) {
-        StringBuilder json = new StringBuilder(text.length() + 2).append('"');
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            if (each < ' ' || each == '"' || each == '\\') {
+                return escaped(text);
+            }
+        }
+        return '"' + text + '"';
+    }
+
+    private static String escaped(String text) {
+        StringBuilder json = new StringBuilder(text.length() + 8).append('"');
         for (int i = 0; i < text.length(); i++) {
             char each = text.charAt(i);
             if (each < ' ') {
