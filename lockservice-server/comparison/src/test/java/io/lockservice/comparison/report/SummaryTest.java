@@ -27,6 +27,14 @@ final class SummaryTest {
     }
 
     @Test
+    void oneRoundWithLostSessionsShows() {
+        Summary storms = new Summary(Stream.of(0.0, 60.0, 0.0)
+                .map(lost -> measured(Product.LOCKSERVICE, Map.of(Figure.LOST_SESSIONS, lost)))
+                .toList());
+        assertEquals(60.0, storms.median(OWN, Figure.LOST_SESSIONS));
+    }
+
+    @Test
     void disturbedRoundsCountAndAreMarkedIfTheyAreTheMajority() {
         Summary mixed = new Summary(List.of(own(10, 0.5), own(30, 0.1), own(20, 0.1)));
         assertEquals(20.0, mixed.median(OWN, Figure.PER_SECOND));
