@@ -40,6 +40,9 @@ public final class KeepAlives implements Duty {
      */
     public static final int WAITING_IN_A_SESSION = 4;
 
+    /** See {@link #putOffGrants}. */
+    private static final long REPEATED_GRANT_NANOS = 250_000_000;
+
     /** {@code acknowledges}: whether the client acknowledges events. */
     private record Parked(
             RequestId requestId, String principal, String session, boolean acknowledges, long arrivedNanos) {}
@@ -170,6 +173,29 @@ public final class KeepAlives implements Duty {
     /** Answers a waiting keep-alive as soon as this replica is known to lead. */
     public void release(CallKey key, long nowNanos) {
         readIndex.whenCurrent(nowNanos, () -> releaseNow(key, nowNanos));
+    }
+
+    /**
+     * Answers the keep-alives of a session a little later, if its only news are grants, which its waiting calls have got already. At once,
+     * each hand-off of a lock would cost a third request. Returns false if the session needs its answer now.
+     */
+    public boolean putOffGrants(String session, long nowNanos) {
+        if (!state.openedBy(session).isEmpty()) {
+            return false;
+        }
+        List<SessionEvent> news = state.sessionEvents(session, behind(session, false), EVENTS_AT_ONCE);
+        // Without handles, a session's own grants are the only events of this kind.
+        if (news.size() == EVENTS_AT_ONCE
+                || !news.stream().allMatch(each -> each.notice() instanceof SessionEvent.Happened)) {
+            return false;
+        }
+        for (CallKey key : of(session)) {
+            Long dueNanos = deadlines.dueNanos(key);
+            if (dueNanos != null) {
+                deadlines.put(key, Math.min(dueNanos, nowNanos + REPEATED_GRANT_NANOS));
+            }
+        }
+        return true;
     }
 
     /** Does nothing while the answer must wait for a command. */
