@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * arrive before half of the lease time last reported to the client has passed. If this leader has not reported a lease
  * time to the client yet, it answers at once. If the end of the session is already proposed, the keep-alive waits for
  * the outcome, so that no client is told that its session has ended while it has not. It also waits until the note of the lease is
- * dropped, see {@link TimerNotes}.
+ * dropped, see {@link TimerNotes}. Only an event that {@linkplain #putOffGrants repeats a grant} may wait.
  */
 public final class KeepAlives implements Duty {
     /** Maximum number of events per answer. The rest follows once the client has acknowledged these. */

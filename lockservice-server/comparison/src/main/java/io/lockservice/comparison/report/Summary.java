@@ -10,7 +10,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The medians of all rounds. Disturbed rounds count too, so that all systems are compared at the same times. */
+/** One figure for all rounds, usually the median. Disturbed rounds count too, so that all systems are compared at the same times. */
 record Summary(List<Measurement> measurements) {
     /** The median of a figure, or null if it was not measured. Harm that is counted shows its worst round, which a median would hide. */
     @Nullable

@@ -89,7 +89,10 @@ public final class EventSource {
                         answer -> exchange.onEventLoop(() -> answered.accept(answer)));
     }
 
-    /** The second half: runs {@code next} unless the answer is a refusal, or the credentials of this request have ended. */
+    /**
+     * The second half: runs {@code next} unless the answer is a refusal, or the credentials of this request have ended. Events may wait for
+     * their turn in the {@link FanOut}.
+     */
     public void deliver(Request.Read what, Answer answer, Runnable next, BiConsumer<Answer, Problem> failed) {
         Runnable reply = () -> {
             if (answer.reply() instanceof Reply.Failed refused) {
@@ -101,7 +104,12 @@ public final class EventSource {
                 next.run();
             }
         };
-        exchange.onEventLoop(() -> server.waits().fanOut().add(context, () -> exchange.guard(reply)));
+        if (answer.reply() instanceof Reply.EventPage page && !page.events().isEmpty()) {
+            FanOut watchers = server.waits().fanOut();
+            exchange.onEventLoop(() -> watchers.add(context, exchange.caller().tenant(), () -> exchange.guard(reply)));
+        } else {
+            exchange.onEventLoop(reply);
+        }
     }
 
     /** The answer of this replica's present state, if that is newer than its {@code answer} and can tell at once. Else {@code answer}. */

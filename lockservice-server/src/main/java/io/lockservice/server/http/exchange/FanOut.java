@@ -1,14 +1,15 @@
 package io.lockservice.server.http.exchange;
 
+import io.lockservice.check.Check;
 import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.share.FairQueue;
+import io.lockservice.share.Tenant;
 import io.vertx.core.Context;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the replies to watchers in order, and lets the sockets take each megabyte before the next. One write wakes all its watchers at once.
- * Their replies would fill the memory for replies before any client could read, and healthy clients would be refused or cut off.
+ * Sends events to watchers, fairly among the tenants. After each megabyte it waits until the sockets have tried to write. One write wakes all
+ * its watchers at once. Their replies would otherwise fill the memory for replies, and healthy clients would be refused or cut off.
  *
  * <p>Threading: the event loop of the requests.
  */
@@ -16,8 +17,8 @@ final class FanOut {
     private static final long BYTES_AT_ONCE = 1 << 20;
 
     private final LongSupplier replyBytes;
-    private final Queue<Runnable> replies = new ArrayDeque<>();
-    private long pauseAtBytes = BYTES_AT_ONCE;
+    private final FairQueue<Runnable> replies = new FairQueue<>();
+    private long bytesSincePause;
     private boolean isPaused;
 
     /** {@code replyBytes} is the sum of all large replies since the start. */
@@ -26,15 +27,17 @@ final class FanOut {
     }
 
     /** Runs {@code reply} now, or in a later turn of {@code loop}. */
-    void add(Context loop, Runnable reply) {
-        replies.add(reply);
+    void add(Context loop, Tenant tenant, Runnable reply) {
+        replies.add(tenant, 1, reply);
         send(loop);
     }
 
     private void send(Context loop) {
         while (!isPaused && !replies.isEmpty()) {
-            if (replyBytes.getAsLong() < pauseAtBytes) {
-                replies.remove().run();
+            if (bytesSincePause < BYTES_AT_ONCE) {
+                long before = replyBytes.getAsLong();
+                Check.present(replies.next(), "a waiting reply").run();
+                bytesSincePause += replyBytes.getAsLong() - before;
             } else {
                 isPaused = true;
                 // Channels flush at the end of this turn.
@@ -46,7 +49,7 @@ final class FanOut {
 
     private void resume(Context loop) {
         isPaused = false;
-        pauseAtBytes = replyBytes.getAsLong() + BYTES_AT_ONCE;
+        bytesSincePause = 0;
         send(loop);
     }
 }

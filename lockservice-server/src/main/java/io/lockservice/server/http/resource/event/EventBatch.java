@@ -7,6 +7,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.check.Check;
 import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What one read of events gives to all polls that share it. The work is done for the first poll that needs it. Not thread-safe. */
+/** What one read of events gives to all polls that share it. The JSON is written for the first poll that needs it. Not thread-safe. */
 final class EventBatch {
     /** A batch takes no further revision after this many bytes of contents. */
     private static final int CONTENT_BYTES = 256 * 1024;
@@ -27,19 +28,20 @@ final class EventBatch {
     private static final int TEXT_BYTES = 1024 * 1024;
 
     private final Answer answer;
-    private final @Nullable Function<Stat, @Nullable Content> files;
 
     /** By the position of the event in the page. */
     private final Map<Integer, Content> contents = new HashMap<>();
 
     private long contentBytes;
-    private Reply.@Nullable EventPage page;
+    private final Reply.@Nullable EventPage page;
     private @Nullable Buffer json;
 
     /** {@code files} gives the content of a version, if the file still has it. Null for a batch without contents. */
     EventBatch(Answer answer, @Nullable Function<Stat, @Nullable Content> files) {
         this.answer = answer;
-        this.files = files;
+        // The contents are taken now, because the files may change while the polls wait for their turn.
+        Reply.EventPage read = answer.reply() instanceof Reply.EventPage events ? events : null;
+        this.page = read == null || files == null ? read : withContents(read, files);
     }
 
     Answer answer() {
@@ -48,11 +50,7 @@ final class EventBatch {
 
     /** The events of an answer that is no refusal, as far as their contents fit. */
     Reply.EventPage page() {
-        if (page == null) {
-            Reply.EventPage read = (Reply.EventPage) answer.reply();
-            page = files == null ? read : withContents(read, files);
-        }
-        return page;
+        return Check.present(page, "an answer with events");
     }
 
     private Reply.EventPage withContents(Reply.EventPage read, Function<Stat, @Nullable Content> source) {
