@@ -296,16 +296,12 @@ public final class LeaderTerm {
             keepAlives.ended(session);
             acknowledgements.ended(session);
         }
-        boolean areGrantsAnswered = !applied.grants().isEmpty();
         for (Grant grant : applied.grants()) {
-            areGrantsAnswered &= lockWaits.granted(grant, leases.remainingMs(grant.session(), nowNanos));
+            lockWaits.granted(grant, leases.remainingMs(grant.session(), nowNanos));
         }
         applied.withdrawn().forEach(lockWaits::lost);
         applied.delays().forEach(delay -> lockDelays.begin(delay, nowNanos));
         for (String session : applied.told()) {
-            if (areGrantsAnswered && keepAlives.putOffGrants(session, nowNanos)) {
-                continue;
-            }
             for (CallKey key : keepAlives.of(session)) {
                 backlog.run(() -> keepAlives.release(key, nowNanos));
             }

@@ -1,7 +1,6 @@
 package io.lockservice.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -115,46 +114,8 @@ class CostTest {
         cost.atMost(7, 3.5, 90_000);
     }
 
-    @Test
-    void aGrantWakesAKeepAliveAtOnceOnlyIfNoRequestWaitsForIt() {
-        ScriptedReplica leader = cell.leader();
-        List.of("first", "waits", "listens")
-                .forEach(session -> leader.call(new Request.OpenSession(session, "", 3_600_000, Map.of())));
-        acquire(leader, "first");
-        long grant = acquire(leader, "waits", 600_000, true);
-        acquire(leader, "listens", 1, true);
-        long repeating = keepAlive(leader, "waits");
-        long telling = keepAlive(leader, "listens");
-        cell.run(100);
-
-        leader.call(ClientCall.of(new Request.Release(LOCK), "first"), Input.Called.LINEARIZABLE);
-        leader.call(ClientCall.of(new Request.Release(LOCK), "waits"), Input.Called.LINEARIZABLE);
-
-        assertInstanceOf(Reply.Granted.class, leader.answer(grant));
-        assertEquals(
-                1,
-                assertInstanceOf(Reply.KeptAlive.class, leader.answer(telling))
-                        .events()
-                        .size());
-        assertNull(leader.answer(repeating));
-        cell.run(250);
-        assertEquals(
-                1,
-                assertInstanceOf(Reply.KeptAlive.class, leader.answer(repeating))
-                        .events()
-                        .size());
-    }
-
-    private static long keepAlive(ScriptedReplica leader, String session) {
-        return leader.ask(ClientCall.of(new Request.KeepAlive(session, 20_000, 0)), 600_000, Input.Called.LINEARIZABLE);
-    }
-
     private static long acquire(ScriptedReplica leader, String session) {
-        return acquire(leader, session, 600_000, false);
-    }
-
-    private static long acquire(ScriptedReplica leader, String session, long waitMs, boolean keepPlace) {
-        Request acquire = new Request.Acquire(LOCK, LockMode.EXCLUSIVE, waitMs, keepPlace, LockCreation.PERMANENT, "");
+        Request acquire = new Request.Acquire(LOCK, LockMode.EXCLUSIVE, 600_000, false, LockCreation.PERMANENT, "");
         return leader.ask(ClientCall.of(acquire, session), 600_000, Input.Called.LINEARIZABLE);
     }
 

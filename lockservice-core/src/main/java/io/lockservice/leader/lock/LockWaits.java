@@ -106,13 +106,11 @@ public final class LockWaits implements Duty {
         return true;
     }
 
-    /** Answers the calls that wait for a lock which was granted. Returns whether there was one. */
-    public boolean granted(Grant grant, long leaseRemainingMs) {
-        List<Wait> calls = take(new Place(grant.name(), grant.session()));
-        for (Wait wait : calls) {
+    /** Answers the calls that wait for a lock which was granted. */
+    public void granted(Grant grant, long leaseRemainingMs) {
+        for (Wait wait : take(new Place(grant.name(), grant.session()))) {
             host.answer(wait.requestId(), new Reply.Granted(grant, leaseRemainingMs));
         }
-        return !calls.isEmpty();
     }
 
     /** Answers the calls whose queue entry is gone with the reason. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * arrive before half of the lease time last reported to the client has passed. If this leader has not reported a lease
  * time to the client yet, it answers at once. If the end of the session is already proposed, the keep-alive waits for
  * the outcome, so that no client is told that its session has ended while it has not. It also waits until the note of the lease is
- * dropped, see {@link TimerNotes}. Only an event that {@linkplain #putOffGrants repeats a grant} may wait.
+ * dropped, see {@link TimerNotes}.
  */
 public final class KeepAlives implements Duty {
     /** Maximum number of events per answer. The rest follows once the client has acknowledged these. */
@@ -39,9 +39,6 @@ public final class KeepAlives implements Duty {
      * not know yet that earlier ones were given up.
      */
     public static final int WAITING_IN_A_SESSION = 4;
-
-    /** See {@link #putOffGrants}. */
-    private static final long REPEATED_GRANT_NANOS = 250_000_000;
 
     /** {@code acknowledges}: whether the client acknowledges events. */
     private record Parked(
@@ -173,29 +170,6 @@ public final class KeepAlives implements Duty {
     /** Answers a waiting keep-alive as soon as this replica is known to lead. */
     public void release(CallKey key, long nowNanos) {
         readIndex.whenCurrent(nowNanos, () -> releaseNow(key, nowNanos));
-    }
-
-    /**
-     * Answers the keep-alives of a session a little later, if its only news are grants, which its waiting calls have got already. At once,
-     * each hand-off of a lock would cost a third request. Returns false if the session needs its answer now.
-     */
-    public boolean putOffGrants(String session, long nowNanos) {
-        if (!state.openedBy(session).isEmpty()) {
-            return false;
-        }
-        List<SessionEvent> news = state.sessionEvents(session, behind(session, false), EVENTS_AT_ONCE);
-        // Without handles, a session's own grants are the only events of this kind.
-        if (news.size() == EVENTS_AT_ONCE
-                || !news.stream().allMatch(each -> each.notice() instanceof SessionEvent.Happened)) {
-            return false;
-        }
-        for (CallKey key : of(session)) {
-            Long dueNanos = deadlines.dueNanos(key);
-            if (dueNanos != null) {
-                deadlines.put(key, Math.min(dueNanos, nowNanos + REPEATED_GRANT_NANOS));
-            }
-        }
-        return true;
     }
 
     /** Does nothing while the answer must wait for a command. */

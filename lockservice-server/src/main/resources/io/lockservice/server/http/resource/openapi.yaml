@@ -2684,8 +2684,7 @@ components:
         type:
           type: string
           description: >-
-            a type of `Event`; `lock-acquired` also for a lock that the session had queued for with `keepPlace`, up to 250 ms after
-            the reply to a request that still waited for it; `lock-lost` if a lock or
+            a type of `Event`; `lock-acquired` also for a lock that the session had queued for with `keepPlace`; `lock-lost` if a lock or
             a kept queue entry was released by force or its node was deleted; `invalidate` if a cached node is about to change;
             `leader-changed`; or `events-dropped` if too many events were unacknowledged
         revision: {type: integer, format: int64}
