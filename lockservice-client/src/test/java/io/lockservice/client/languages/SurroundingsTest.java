@@ -175,7 +175,9 @@ class SurroundingsTest {
                 driver.signal("STOP");
                 ScenariosTest.until("all is gone", () -> team.sessionsOf(driver).equals(List.of("", "", "", "")));
                 driver.signal("CONT");
-                driver.await("stopped (\\d+)", 0);
+                // The lease is over, so lockctl may kill its command before that can print anything.
+                String killed = "lockctl: the lock .*/election may be lost, so the command was stopped(.*)";
+                driver.await(driver.language == Language.LOCKCTL ? killed : "stopped (\\d+)", 0);
                 driver.await("leads (\\d+)", 1);
                 ScenariosTest.until(
                         "the others are back",
