@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One figure for all rounds, usually the median. Disturbed rounds count too, so that all systems are compared at the same times. */
 record Summary(List<Measurement> measurements) {
-    /** The median of a figure, or null if it was not measured. Harm that is counted shows its worst round, which a median would hide. */
+    /** The median or the worst round of a figure, or null if it was not measured. */
     @Nullable
-    Double median(Key key, Figure figure) {
+    Double ofAllRounds(Key key, Figure figure) {
         double[] sorted = of(key).filter(each -> each.figures().containsKey(figure))
                 .mapToDouble(each -> each.figures().getOrDefault(figure, 0.0))
                 .sorted()
@@ -23,7 +23,7 @@ record Summary(List<Measurement> measurements) {
         if (sorted.length == 0) {
             return null;
         }
-        if (figure == Figure.LEADER_CHANGES || figure == Figure.LOST_SESSIONS) {
+        if (figure.showsWorstRound()) {
             return sorted[sorted.length - 1];
         }
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
@@ -50,12 +50,12 @@ record Summary(List<Measurement> measurements) {
     /** The same for any system and its rivals. */
     @Nullable
     Double ratio(Row row, Phase phase, Product product, List<Product> rivals) {
-        Double own = median(row.key(product, phase), row.figure());
+        Double own = ofAllRounds(row.key(product, phase), row.figure());
         if (own == null) {
             return null;
         }
         double[] ratios = rivals.stream()
-                .map(rival -> median(row.key(rival, phase), row.figure()))
+                .map(rival -> ofAllRounds(row.key(rival, phase), row.figure()))
                 .flatMapToDouble(other -> other == null ? DoubleStream.empty() : DoubleStream.of(other))
                 .map(other -> row.figure().isMoreBetter() ? own / other : other / own)
                 .toArray();
@@ -70,8 +70,8 @@ record Summary(List<Measurement> measurements) {
     Double ratioWithFreeServers(Row row) {
         Key own = row.key(Product.LOCKSERVICE, Phase.WARM);
         Double ratio = ratio(row, Phase.WARM);
-        Double servers = median(own, Figure.SERVER_CPU_MS);
-        Double clients = median(own, Figure.CLIENT_CPU_MS);
+        Double servers = ofAllRounds(own, Figure.SERVER_CPU_MS);
+        Double clients = ofAllRounds(own, Figure.CLIENT_CPU_MS);
         return ratio == null || servers == null || clients == null ? null : ratio * (servers + clients) / clients;
     }
 }

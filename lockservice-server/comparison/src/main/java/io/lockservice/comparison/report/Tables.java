@@ -40,8 +40,8 @@ record Tables(Summary summary) {
 
     private String comparison(Phase phase, Stream<String> titles, Ratios ratios) {
         List<List<String>> rows = Row.ALL.stream()
-                .filter(row ->
-                        PRODUCTS.stream().anyMatch(each -> summary.median(row.key(each, phase), row.figure()) != null))
+                .filter(row -> PRODUCTS.stream()
+                        .anyMatch(each -> summary.ofAllRounds(row.key(each, phase), row.figure()) != null))
                 .map(row -> cells(row.title(), each -> cell(row.key(each, phase), row.figure()), ratios.of(row)))
                 .toList();
         return table(cells(NOTHING, Product::toString, titles), rows);
@@ -60,7 +60,7 @@ record Tables(Summary summary) {
         List<Product> rival = List.of(Product.ZOOKEEPER);
         List<List<String>> rows = Row.ALL.stream()
                 .filter(row -> Arrays.stream(Phase.values())
-                        .anyMatch(phase -> summary.median(row.key(port, phase), row.figure()) != null))
+                        .anyMatch(phase -> summary.ofAllRounds(row.key(port, phase), row.figure()) != null))
                 .map(row -> List.of(
                         row.title(),
                         cell(row.key(port, Phase.WARM), row.figure()),
@@ -97,8 +97,8 @@ record Tables(Summary summary) {
 
     private String cost(Row row, Product product) {
         Key key = row.key(product, Phase.WARM);
-        Double servers = summary.median(key, Figure.SERVER_CPU_MS);
-        Double clients = summary.median(key, Figure.CLIENT_CPU_MS);
+        Double servers = summary.ofAllRounds(key, Figure.SERVER_CPU_MS);
+        Double clients = summary.ofAllRounds(key, Figure.CLIENT_CPU_MS);
         return servers == null || clients == null
                 ? NOTHING
                 : Numbers.text(servers * MICROS_PER_MS) + " + " + Numbers.text(clients * MICROS_PER_MS);
@@ -108,7 +108,7 @@ record Tables(Summary summary) {
     String loop() {
         List<List<String>> rows = new ArrayList<>();
         for (Row row : Row.ALL) {
-            Double ms = summary.median(row.key(Product.LOCKSERVICE, Phase.WARM), Figure.LOOP_CPU_MS);
+            Double ms = summary.ofAllRounds(row.key(Product.LOCKSERVICE, Phase.WARM), Figure.LOOP_CPU_MS);
             if (ms != null && row.isLimitedByCpu()) {
                 rows.add(List.of(
                         row.workload() + ", " + row.size(), text(ms * MICROS_PER_MS), text(MS_PER_SECOND / ms)));
@@ -162,8 +162,8 @@ record Tables(Summary summary) {
     }
 
     private String cell(Key key, Figure figure) {
-        Double median = summary.median(key, figure);
-        return median == null ? NOTHING : Numbers.text(median) + (summary.isDisturbed(key) ? MARK : NOTHING);
+        Double value = summary.ofAllRounds(key, figure);
+        return value == null ? NOTHING : Numbers.text(value) + (summary.isDisturbed(key) ? MARK : NOTHING);
     }
 
     private String ratio(Row row, Phase phase) {

@@ -54,6 +54,11 @@ public enum Figure {
         return isMoreBetter;
     }
 
+    /** Whether a report shows the worst round. A median would hide harm that only one round did. */
+    public boolean showsWorstRound() {
+        return this == LEADER_CHANGES || this == LOST_SESSIONS;
+    }
+
     @Override
     public String toString() {
         return label;

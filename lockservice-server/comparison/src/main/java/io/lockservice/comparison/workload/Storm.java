@@ -40,8 +40,10 @@ record Storm(String name, List<Integer> sizes) implements Workload {
         List<Participant> writers = site.participants().take(WRITERS);
         try (SessionGroup sessions = deployment.openSessions(SESSIONS, Duration.ofSeconds(Client.LEASE_SECONDS));
                 Fleet fleet = new Fleet(deployment.tls())) {
-            // This loads the fleet's own code.
-            connect(site, fleet, deployment.servers());
+            // The first clients load the fleet's own code, and show a broken setup.
+            for (int number = 0; number < deployment.servers(); number++) {
+                fleet.join(deployment, number).await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            }
             Crew.repeat(writers, Participant::write, FIRST_WRITES);
             Usage.awaitQuiet(site.cluster());
             long term = term(site);

@@ -21,9 +21,10 @@ final class SummaryTest {
 
     @Test
     void theMedianIsTheMiddleOfTheRounds() {
-        assertEquals(20.0, new Summary(List.of(own(90, 0), own(10, 0), own(20, 0))).median(OWN, Figure.PER_SECOND));
-        assertEquals(15.0, new Summary(List.of(own(20, 0), own(10, 0))).median(OWN, Figure.PER_SECOND));
-        assertNull(new Summary(List.of()).median(OWN, Figure.PER_SECOND));
+        assertEquals(
+                20.0, new Summary(List.of(own(90, 0), own(10, 0), own(20, 0))).ofAllRounds(OWN, Figure.PER_SECOND));
+        assertEquals(15.0, new Summary(List.of(own(20, 0), own(10, 0))).ofAllRounds(OWN, Figure.PER_SECOND));
+        assertNull(new Summary(List.of()).ofAllRounds(OWN, Figure.PER_SECOND));
     }
 
     @Test
@@ -31,16 +32,16 @@ final class SummaryTest {
         Summary storms = new Summary(Stream.of(0.0, 60.0, 0.0)
                 .map(lost -> measured(Product.LOCKSERVICE, Map.of(Figure.LOST_SESSIONS, lost)))
                 .toList());
-        assertEquals(60.0, storms.median(OWN, Figure.LOST_SESSIONS));
+        assertEquals(60.0, storms.ofAllRounds(OWN, Figure.LOST_SESSIONS));
     }
 
     @Test
     void disturbedRoundsCountAndAreMarkedIfTheyAreTheMajority() {
         Summary mixed = new Summary(List.of(own(10, 0.5), own(30, 0.1), own(20, 0.1)));
-        assertEquals(20.0, mixed.median(OWN, Figure.PER_SECOND));
+        assertEquals(20.0, mixed.ofAllRounds(OWN, Figure.PER_SECOND));
         assertFalse(mixed.isDisturbed(OWN));
         Summary disturbed = new Summary(List.of(own(10, 0.5), own(30, 0.1), own(20, 0.5)));
-        assertEquals(20.0, disturbed.median(OWN, Figure.PER_SECOND));
+        assertEquals(20.0, disturbed.ofAllRounds(OWN, Figure.PER_SECOND));
         assertTrue(disturbed.isDisturbed(OWN));
     }
 
