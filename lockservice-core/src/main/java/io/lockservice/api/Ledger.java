@@ -37,6 +37,9 @@ public record Ledger(
     /** The attribute that has the ACL of a znode. */
     public static final String ZNODE_ACL = "zookeeper.acl";
 
+    /** The version of a znode has 32 bits, and skips -1, which stands for any version. */
+    private static final long ZNODE_VERSIONS = (1L << Integer.SIZE) - 1;
+
     /** The ledger of a new node. */
     public static Ledger created(long instance, boolean untilEmpty, Map<String, String> attributes) {
         return new Ledger(instance, instance, 0, 0, 0, untilEmpty, changed(Map.of(), attributes));
@@ -98,6 +101,18 @@ public record Ledger(
                 Math.max(contentWrites, writes),
                 attributeWrites,
                 Math.max(childrenCreated, children),
+                untilEmpty,
+                attributes);
+    }
+
+    /** The ledger with its counts of writes as the unsigned versions of a znode, which start again at 0. */
+    public Ledger withZnodeVersions() {
+        return new Ledger(
+                contentRevision,
+                childRevision,
+                contentWrites % ZNODE_VERSIONS,
+                attributeWrites % ZNODE_VERSIONS,
+                childrenCreated,
                 untilEmpty,
                 attributes);
     }

@@ -113,7 +113,7 @@ public enum Feature {
     /** Files keep their earlier versions. */
     HISTORY(8, Feature.NO_RULES, Start.AFTER_FINISH),
 
-    /** One request raises the counts of a ledger. */
+    /** One request raises the counts of a ledger. The versions of a znode still match after they have started again at 0. */
     RAISED_COUNTS(9, Feature.NO_RULES, Start.AFTER_FINISH),
 
     /**

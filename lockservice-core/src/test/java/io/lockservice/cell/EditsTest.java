@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Condition;
 import io.lockservice.api.Ledger;
+import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -25,6 +26,7 @@ import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -252,6 +254,41 @@ class EditsTest {
         teams.may(A, next("q/n"));
         teams.may(A, Teams.set("q/n0000000000", null, A, null));
         teams.may(B, Teams.transaction(next("q/n")));
+    }
+
+    @Test
+    void onlyAZnodeMatchesAVersionThatHasStartedAgainAndOnlyOnceTheUpgradeIsFinished() {
+        for (String file : List.of("f", Name.ZNODES)) {
+            written(create(file, Lifetime.PERMANENT));
+            written(new Request.RaiseCounts(name(file), 1L << 32, 0));
+        }
+        assertEquals(List.of(1L << 32), matchingCounts(Name.ZNODES));
+        cell.apply(new Command.RaiseLevel(ClusterVersion.of(Feature.RAISED_COUNTS.version())));
+        assertEquals(List.of(1L, 1L << 32), matchingCounts(Name.ZNODES));
+        assertEquals(List.of(1L << 32), matchingCounts("f"));
+    }
+
+    private List<Long> matchingCounts(String file) {
+        return Stream.of(-1L, 0L, 1L, 2L, 1L << 32)
+                .filter(count -> cell.query(new Request.Expect(name(file), count, null, "", List.of())) instanceof Reply.Done)
+                .toList();
+    }
+
+    @Test
+    void theVersionOfAnAclStartsAgainLikeThatOfTheData() {
+        Ledger last = new Ledger(1, 1, 0, Integer.toUnsignedLong(-2), 0, false, Map.of());
+        assertEquals(last, last.withZnodeVersions());
+        assertEquals(0, last.withAttributes(Map.of(), true).withZnodeVersions().attributeWrites());
+    }
+
+    @Test
+    void sequentialNamesStartAgainAfterTenDigitsAndStopAtOneThatExists() {
+        written(create("q", Lifetime.PERMANENT));
+        written(create("q/n0000000001", Lifetime.PERMANENT));
+        written(new Request.RaiseCounts(name("q"), 0, 9_999_999_999L));
+        assertEquals(name("q/n9999999999").path(), written(next("q/n")).name());
+        assertEquals(name("q/n0000000000").path(), written(next("q/n")).name());
+        assertEquals(ProblemCode.NODE_EXISTS, problem(cell.call(next("q/n"))));
     }
 
     @Test

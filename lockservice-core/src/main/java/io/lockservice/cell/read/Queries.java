@@ -2,6 +2,7 @@ package io.lockservice.cell.read;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -194,7 +195,13 @@ public final class Queries {
         if (node == null) {
             return noSuchNode(request.name());
         }
-        return request.holds(node.ledgerOrNew(), state.has(Feature.WORD_RANGES))
+        Ledger ledger = node.ledgerOrNew();
+        // A znode also matches by its versions, because ZooKeeper's clients cannot name a count beyond 32 bits.
+        boolean holds = request.holds(ledger, state.has(Feature.WORD_RANGES))
+                || (state.has(Feature.RAISED_COUNTS)
+                        && node.name().isIn(Name.ZNODES)
+                        && request.holds(ledger.withZnodeVersions()));
+        return holds
                 ? new Reply.Done()
                 : new Reply.Failed(new Problem(
                         ProblemCode.GENERATION_MISMATCH,

@@ -120,7 +120,7 @@ final class Znodes {
 
     /** Writes ZooKeeper's {@code Stat}. Its {@code cversion} counts the children that were created, and those that were deleted. */
     static FrameWriter stat(FrameWriter out, Stat stat) {
-        Ledger ledger = Ledger.of(stat);
+        Ledger ledger = Ledger.of(stat).withZnodeVersions();
         out.int64(stat.createdRevision()).int64(ledger.contentRevision());
         out.int64(stat.createdAt()).int64(stat.modifiedAt());
         out.int32((int) ledger.contentWrites())
