@@ -131,6 +131,12 @@ public final class ScriptedCell {
         }
     }
 
+    /** Advances the time without a step, as if all processes were paused. */
+    public void skip(long ms) {
+        nowMs += ms;
+        replicas().forEach(replica -> replica.pass(ms));
+    }
+
     /** Advances the time until {@code condition} holds. Fails after a minute. */
     public void runUntil(BooleanSupplier condition) {
         for (long end = nowMs + PATIENCE_MS; !condition.getAsBoolean(); run(1)) {
