@@ -35,6 +35,13 @@ final class Acceptor {
     private final PaxosHost host;
     private final LogWindow log;
     private ProposalNumber promised = ProposalNumber.NONE;
+
+    /**
+     * The last number that was promised to its proposer. Only that replica can hold the lease. A restart may raise {@link #promised}
+     * above it, to the number of an entry that was learned from a peer.
+     */
+    private ProposalNumber given = ProposalNumber.NONE;
+
     private ProposalNumber durablyPromised = ProposalNumber.NONE;
     private final LeaseLength leaseLength;
     private long grantedMs;
@@ -56,16 +63,31 @@ final class Acceptor {
 
     /** Recovers a promise from the journal. */
     void recoverPromise(ProposalNumber number) {
+        rejectBelow(number);
+        if (number.isAbove(given)) {
+            given = number;
+            durablyPromised = number;
+        }
+    }
+
+    /** Rejects lower numbers from now on. That alone gives the proposer of {@code number} no claim to the lease. */
+    void rejectBelow(ProposalNumber number) {
         if (number.isAbove(promised)) {
             promised = number;
-            durablyPromised = number;
+        }
+    }
+
+    /** Journals the last promise, if there is one. */
+    void persistPromise() {
+        if (!given.equals(ProposalNumber.NONE)) {
+            host.persist(new LogRecord.Promised(given));
         }
     }
 
     /** Ends recovery. A lease of {@code earlierLeaseMs} that was granted before the restart may still be valid. */
     void recovered(long earlierLeaseMs, long nowNanos) {
-        if (!promised.equals(ProposalNumber.NONE)) {
-            grant(promised.replicaId(), earlierLeaseMs, nowNanos);
+        if (!given.equals(ProposalNumber.NONE)) {
+            grant(given.replicaId(), earlierLeaseMs, nowNanos);
         }
     }
 
@@ -86,7 +108,7 @@ final class Acceptor {
 
     /** The leader with this number gave up its lease. */
     void endLease(ProposalNumber number) {
-        if (number.equals(promised)) {
+        if (number.equals(given)) {
             leaseHolder = 0;
         }
     }
@@ -95,7 +117,7 @@ final class Acceptor {
     void prepare(int from, PaxosMessage.Prepare prepare, long nowNanos) {
         ProposalNumber number = prepare.number();
         boolean lower = promised.isAbove(number);
-        if (lower || (number.isAbove(promised) && !willing(from, nowNanos))) {
+        if (lower || (number.isAbove(given) && !willing(from, nowNanos))) {
             host.send(from, new PaxosMessage.Rejected(number, promised));
             return;
         }
@@ -115,19 +137,20 @@ final class Acceptor {
 
     /** Promises a number, which must not be below the last promised one. */
     void promise(ProposalNumber number) {
-        if (number.isAbove(promised)) {
-            promised = number;
-            host.persist(new LogRecord.Promised(number));
+        if (number.isAbove(given)) {
+            rejectBelow(number);
+            given = number;
+            persistPromise();
             host.whenDurable(() -> durablyPromised = number);
         }
     }
 
     /**
      * Phase 2b: acknowledges the value once it is on disk. Ignores it if there is no memory for it. Returns false if the
-     * number was rejected, because then the sender is not the leader.
+     * number was not adopted, because then the sender may not be the leader.
      */
     boolean accept(int from, PaxosMessage.Accept accept, long nowNanos) {
-        if (!adopt(from, accept.number(), nowNanos)) {
+        if (!adopt(from, accept.number(), false, nowNanos)) {
             return false;
         }
         PaxosMessage.Accepted answer =
@@ -138,9 +161,9 @@ final class Acceptor {
         return true;
     }
 
-    /** Grants the lease for a round, if there is one. Returns false if the number was rejected: the sender does not lead. */
+    /** Grants the lease for a round, if there is one. Returns false if the number was not adopted: the sender may not lead. */
     boolean heartbeat(int from, PaxosMessage.Heartbeat heartbeat, long nowNanos) {
-        if (!adopt(from, heartbeat.number(), nowNanos)) {
+        if (!adopt(from, heartbeat.number(), heartbeat.knowsAllBefore(), nowNanos)) {
             return false;
         }
         if (heartbeat.round() == PaxosMessage.NO_ROUND) {
@@ -188,12 +211,19 @@ final class Acceptor {
                 || log.aheadBytes() <= Math.max(log.boundBytes(), LEAST_AHEAD_BYTES);
     }
 
-    private boolean adopt(int from, ProposalNumber number, long nowNanos) {
+    /**
+     * Follows the leader with this number, and grants it the lease. While the lease of a third replica lasts, the sender must show that
+     * it {@linkplain PaxosMessage.Heartbeat#knowsAllBefore knows all earlier slots}.
+     */
+    private boolean adopt(int from, ProposalNumber number, boolean knowsAllBefore, long nowNanos) {
         if (promised.isAbove(number)) {
             host.send(from, new PaxosMessage.Rejected(number, promised));
             return false;
         }
         Check.that(number.replicaId() == from && from != self, "a number is used by the replica that issued it");
+        if (!knowsAllBefore && leaseHolder != self && !willing(from, nowNanos)) {
+            return false;
+        }
         promise(number);
         leaseLength.heard(number, nowNanos);
         grantedMs = host.readsLeases(from) ? leaseLength.ms() : settings.get(PAXOS_LEASE_MS);

@@ -325,8 +325,11 @@ public final class Leadership {
      * certain to lead.
      */
     void heard(PaxosMessage.Heartbeat heartbeat, long nowNanos) {
+        if (!heartbeat.knowsAllBefore()) {
+            return;
+        }
         long sureNanos = nowNanos - Math.min(heartbeat.unsureMs(), MOST_UNSURE_MS) * 1_000_000;
-        age.told(Math.max(heartbeat.chosenSlot(), heartbeat.inheritedSlot()), sureNanos, log.chosenSlot());
+        age.told(heartbeat.chosenSlot(), sureNanos, log.chosenSlot());
     }
 
     /** Becomes a follower, and waits before it probes again. */

@@ -89,7 +89,7 @@ public final class Paxos {
         if (record instanceof LogRecord.Promised promised) {
             acceptor.recoverPromise(promised.number());
         } else if (record instanceof LogRecord.Accepted accepted) {
-            acceptor.recoverPromise(accepted.entry().number());
+            acceptor.rejectBelow(accepted.entry().number());
             if (accepted.entry().slot() > log.chosenSlot()) {
                 log.accept(accepted.entry());
             }
@@ -217,9 +217,7 @@ public final class Paxos {
 
     /** Journals the promise again, because the part of the log that contains it is about to be dropped. */
     public void persistPromise() {
-        if (!acceptor.promised().equals(ProposalNumber.NONE)) {
-            host.persist(new LogRecord.Promised(acceptor.promised()));
-        }
+        acceptor.persistPromise();
     }
 
     /** The end of the chosen prefix: every slot up to this one is chosen and was passed to the host. */

@@ -111,7 +111,15 @@ public sealed interface PaxosMessage {
      * @param unsureMs how long ago the leader was last certain that no other replica leads; 0 if it is certain now
      */
     record Heartbeat(ProposalNumber number, long round, long chosenSlot, long inheritedSlot, long unsureMs)
-            implements FromProposer {}
+            implements FromProposer {
+        /**
+         * Whether the sender knows all that was chosen before it. Until then another replica may lead: if the sender has missed two
+         * changes of members, former voters may have elected it.
+         */
+        boolean knowsAllBefore() {
+            return chosenSlot >= inheritedSlot;
+        }
+    }
 
     /**
      * Reply to a {@link Heartbeat} with a round: the acceptor grants the lease for this round.

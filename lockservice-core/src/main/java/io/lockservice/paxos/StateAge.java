@@ -2,9 +2,9 @@ package io.lockservice.paxos;
 
 /**
  * Computes an upper bound for the age of this replica's state. A recent heartbeat alone proves nothing: this replica
- * may lack entries, and a new leader may not know yet what was chosen before it. So each heartbeat reports the last
- * slot that may have been chosen by then. Once this replica has everything up to that slot, its state is at least as
- * recent as the heartbeat.
+ * may lack entries, and a new leader may not know yet what was chosen before it. So a heartbeat counts only once its
+ * sender knows that. When this replica has the chosen prefix that it reports, its state is at least as recent as the
+ * heartbeat.
  */
 final class StateAge {
     private long toldSlot;
@@ -30,7 +30,7 @@ final class StateAge {
         nextSlot = slot;
         nextNanos = nanos;
         if (!isWaiting || slot <= toldSlot) {
-            // A lower target replaces the current one, because slots that an earlier leader found may never be chosen.
+            // A lower target replaces the current one, because it is reached sooner.
             next();
         }
         chosen(chosenSlot);

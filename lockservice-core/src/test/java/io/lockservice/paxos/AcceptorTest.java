@@ -51,6 +51,16 @@ class AcceptorTest {
     }
 
     @Test
+    void aRunningLeasePassesOnlyToALeaderThatKnowsAllEarlierSlots() {
+        heartbeat(OF_1, 0);
+        accept(OF_2, 7, 1);
+        assertFalse(acceptor.heartbeat(2, new PaxosMessage.Heartbeat(OF_2, 1, 6, 7, 0), 1));
+        assertEquals(OF_1, acceptor.promised());
+        assertTrue(acceptor.heartbeat(2, new PaxosMessage.Heartbeat(OF_2, 2, 7, 7, 0), 2));
+        assertEquals(OF_2, acceptor.promised());
+    }
+
+    @Test
     void theLeaderItselfMayHaveANewNumber() {
         heartbeat(OF_1, 0);
         acceptor.prepare(1, new PaxosMessage.Prepare(OF_1.next(1), 1), 1);

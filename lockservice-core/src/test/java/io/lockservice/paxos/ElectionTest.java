@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.log.LogEntry;
 import io.lockservice.log.ProposalNumber;
+import io.lockservice.log.Value;
 import io.lockservice.settings.Settings;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +101,21 @@ class ElectionTest {
         PaxosFixture.Node successor = cell.elect();
         assertNotEquals(leader.id, successor.id);
         assertTrue(cell.nowNanos - resignedNanos <= 20 * MS);
+    }
+
+    @Test
+    void aRestartDoesNotGiveTheLeaseToTheProposerOfALearnedEntry() {
+        Paxos follower = cell.node(2).paxos;
+        ProposalNumber outdated = new ProposalNumber(2, 3);
+        follower.receive(1, 1, new PaxosMessage.Heartbeat(new ProposalNumber(1, 1), 1, 0, 0, 0), 0);
+        follower.receive(3, 3, new PaxosMessage.ChosenEntries(List.of(new LogEntry(1, outdated, Value.NO_OP)), 1), 0);
+        cell.restart(2).paxos.persistPromise();
+        follower = cell.restart(2).paxos;
+        follower.receive(3, 3, new PaxosMessage.Resigned(outdated, 1), 0);
+        follower.receive(3, 3, new PaxosMessage.Prepare(outdated, 2), 0);
+        follower.receive(3, 3, new PaxosMessage.Prepare(outdated.next(3), 2), 0);
+        assertEquals(2, cell.count(PaxosMessage.Rejected.class));
+        assertEquals(outdated, follower.promised());
     }
 
     @Test

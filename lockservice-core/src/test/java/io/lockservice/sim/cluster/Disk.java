@@ -254,6 +254,15 @@ public final class Disk {
         return durablePromise;
     }
 
+    /** The same without the numbers of entries, which may have been learned from a peer. */
+    public ProposalNumber durablePromiseRecord() {
+        return durable.stream()
+                .filter(record -> record instanceof LogRecord.Promised)
+                .map(Disk::numberIn)
+                .max(Comparator.naturalOrder())
+                .orElse(ProposalNumber.NONE);
+    }
+
     /** The accepted entry of a slot that would survive a crash, or null if there is none. */
     public @Nullable LogEntry durableEntry(long slot) {
         return durableEntries.get(slot);

@@ -48,8 +48,13 @@ public final class PromisesNeverGoBack implements Observer {
     public void persisted(Host host, LogRecord record) {
         ProposalNumber before = written.getOrDefault(host.id(), ProposalNumber.NONE);
         if (record instanceof LogRecord.Promised promised) {
-            check(!before.isAbove(promised.number()), host, "a promise of " + promised.number(), before);
-            written.put(host.id(), promised.number());
+            ProposalNumber number = promised.number();
+            if (before.isAbove(number)) {
+                // The last promise is repeated before the log is dropped, even if a learned entry is above it.
+                check(number.equals(host.disk().durablePromiseRecord()), host, "a promise of " + number, before);
+            } else {
+                written.put(host.id(), number);
+            }
         } else if (record instanceof LogRecord.Accepted accepted) {
             ProposalNumber number = accepted.entry().number();
             Value chosen = decided.chosenAt(accepted.entry().slot());

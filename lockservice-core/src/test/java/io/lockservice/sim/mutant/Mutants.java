@@ -136,7 +136,7 @@ final class Mutants {
             new Mutant(
                     "an acceptor forgets at a restart the lease it granted",
                     "paxos/Acceptor",
-                    "grant(promised.replicaId(), earlierLeaseMs, nowNanos);",
+                    "grant(given.replicaId(), earlierLeaseMs, nowNanos);",
                     ""),
             new Mutant(
                     "an acceptor breaks the lease it granted",
@@ -156,8 +156,8 @@ final class Mutants {
             new Mutant(
                     "an acceptor forgets that an earlier process granted longer leases",
                     "paxos/Acceptor",
-                    "grant(promised.replicaId(), earlierLeaseMs, nowNanos);",
-                    "grant(promised.replicaId(), settings.get(PAXOS_LEASE_MS), nowNanos);"),
+                    "grant(given.replicaId(), earlierLeaseMs, nowNanos);",
+                    "grant(given.replicaId(), settings.get(PAXOS_LEASE_MS), nowNanos);"),
             new Mutant(
                     "an acceptor grants a shorter lease than it says",
                     "paxos/Acceptor",
