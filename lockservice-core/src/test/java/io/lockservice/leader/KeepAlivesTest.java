@@ -63,6 +63,14 @@ class KeepAlivesTest {
     }
 
     @Test
+    void aWaitingKeepAliveIsNotAnsweredWithoutTheLeadersLease() {
+        arrives(1, 60_000, 100);
+        host.hasLease = false;
+        release(438);
+        assertEquals(List.of(), host.answers);
+    }
+
+    @Test
     void aNewLeaderAnswersTheFirstKeepAliveAtOnce() {
         keepAlives.ended("s");
         arrives(1, 60_000, 0);
@@ -154,6 +162,15 @@ class KeepAlivesTest {
     private static final class Host extends SureLeader {
         private final List<String> answers = new ArrayList<>();
         private final List<Reply> replies = new ArrayList<>();
+        private boolean hasLease = true;
+
+        @Override
+        public boolean hasLease() {
+            return hasLease;
+        }
+
+        @Override
+        public void confirm() {}
 
         @Override
         public void answer(RequestId requestId, Reply reply) {

@@ -104,6 +104,53 @@ class ElectionTest {
     }
 
     @Test
+    void aPromiseOfAnEarlierNumberDoesNotCount() {
+        Proposer proposer = new Proposer(cell.configuration, new ProposalNumber(2, 1), 1);
+        assertFalse(proposer.promise(2, new PaxosMessage.Promise(new ProposalNumber(1, 1), 1, List.of(), 0, 0)));
+    }
+
+    @Test
+    void aVoteForAnEarlierNumberDoesNotCount() {
+        PaxosFixture.Node leader = cell.elect();
+        cell.run(100);
+        leader.propose("open");
+        int voter = leader.id % 3 + 1;
+        long slot = leader.paxos.chosenSlot() + 1;
+        ProposalNumber earlier = new ProposalNumber(leader.paxos.promised().sequence() - 1, leader.id);
+        leader.paxos.receive(voter, voter, new PaxosMessage.Accepted(earlier, 1, slot, 0), cell.nowNanos);
+        assertEquals(List.of(), leader.applied());
+    }
+
+    @Test
+    void aNewLeaderFirstLearnsWhatItsAcceptorsKnowToBeChosen() {
+        PaxosFixture.Node leader = cell.elect();
+        PaxosFixture.Node behind = cell.node(leader.id % 3 + 1);
+        cell.deliverOnly(message -> message.to() != behind.id);
+        leader.propose("missed");
+        cell.run(100);
+        cell.deliverOnly(message -> true);
+        leader.paxos.leadership().resign(behind.id, cell.nowNanos);
+        cell.deliver();
+        assertTrue(behind.leading);
+        assertEquals(List.of("missed"), behind.applied());
+    }
+
+    /** Its probe came too early for its own lease, but the others were willing. */
+    @Test
+    void aCandidateKeepsTheLeaseThatItsOwnAcceptorGranted() {
+        Paxos follower = cell.node(3).paxos;
+        ProposalNumber number = new ProposalNumber(1, 1);
+        follower.receive(1, 1, new PaxosMessage.Heartbeat(number, 1, 0, 0, 0), 0);
+        // A repeated Prepare moves the next probe to before the end of the lease.
+        follower.receive(1, 1, new PaxosMessage.Prepare(number, 1), 0);
+        follower.tick(600 * MS);
+        assertEquals(2, cell.count(PaxosMessage.Probe.class));
+        follower.receive(1, 1, new PaxosMessage.ProbeAnswer(1, true, number), 600 * MS);
+        follower.receive(2, 2, new PaxosMessage.ProbeAnswer(1, true, number), 600 * MS);
+        assertEquals(number, follower.promised());
+    }
+
+    @Test
     void aRestartDoesNotGiveTheLeaseToTheProposerOfALearnedEntry() {
         Paxos follower = cell.node(2).paxos;
         ProposalNumber outdated = new ProposalNumber(2, 3);

@@ -41,6 +41,14 @@ class RoundsTest {
     }
 
     @Test
+    void aLateAnswerGrantsNoLongerLease() {
+        long first = rounds.at(START + 10);
+        rounds.at(START + 60);
+        rounds.answered(2, first, 400);
+        assertSureFor(START + 10, 400);
+    }
+
+    @Test
     void messagesSentAtOneMomentAreOneRound() {
         assertEquals(rounds.at(START + 10), rounds.at(START + 10));
         assertNotEquals(rounds.at(START + 10), rounds.at(START + 11));

@@ -1,6 +1,7 @@
 package io.lockservice.client.moments;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.moments.Moment.Kind;
@@ -11,8 +12,9 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Plants wrong rules into the client, and fails if the runs of {@link MomentsTest} miss it. */
+/** Plants wrong rules into the client, and fails if the runs of {@link MomentsTest}, or the test of a lease, miss it. */
 class MomentsMutantsTest {
     private static final int MAX_SEEDS = 30;
 
@@ -50,6 +52,28 @@ class MomentsMutantsTest {
         MutantLoader mutant = new MutantLoader(directory, "watch/Feed", "isLast || isBusy", "isLast");
 
         assertThat(firstFault(mutant, "searchWatches")).containsPattern("a (watch gets|watch lacks|copy has)");
+    }
+
+    @Test
+    void aLeaseWithoutAMarginIsFound() throws Exception {
+        assertLeaseTestFails(
+                "a client does not allow for drift",
+                new MutantLoader(directory, "time/Lease", "(100 - driftPercent)", "100"));
+    }
+
+    @Test
+    void aLeaseThatStartsTooLateIsFound() throws Exception {
+        assertLeaseTestFails(
+                "a client counts its lease from the answer",
+                new MutantLoader(directory, "engine/KeepAlives", "waitedMs + remainingMs", "tookMs + remainingMs"));
+    }
+
+    /** The model {@code leases.pml} refers to the mutant by {@code name}. */
+    private static void assertLeaseTestFails(String name, MutantLoader mutant) throws ReflectiveOperationException {
+        Class<?> type = mutant.loadClass("io.lockservice.client.SessionTest");
+        Method method = type.getDeclaredMethod("theLeaseCountsFromTheSendingOfTheKeepAliveLessTheClockDrift");
+        Object test = ReflectionSupport.newInstance(type);
+        assertThrows(AssertionError.class, () -> ReflectionSupport.invokeMethod(method, test), name);
     }
 
     private static String firstFault(MutantLoader mutant) throws ReflectiveOperationException {

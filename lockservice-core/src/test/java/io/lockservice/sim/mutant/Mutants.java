@@ -198,6 +198,11 @@ final class Mutants {
                     "leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, startNanos), startNanos);",
                     ""),
             new Mutant(
+                    "a new leader gives sessions half of their leases",
+                    "leader/SessionExpiry",
+                    "long leaseMs = session.leaseMs();",
+                    "long leaseMs = session.leaseMs() / 2;"),
+            new Mutant(
                     "sessions end two seconds late",
                     "leader/session/Leases",
                     "deadlines.takeDue(counted(nowNanos), limit);",
