@@ -20,6 +20,9 @@ import java.util.Map;
 final class ServiceJsonCache {
     private static final long MOST_BYTES = new MemoryBudget(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
 
+    /** The objects of an entry and its name. They are most of what an empty service takes. */
+    private static final int ENTRY_BYTES = 200;
+
     private final Map<Name, Encoded> recent = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
@@ -34,6 +37,10 @@ final class ServiceJsonCache {
         Encoded(List<Registered> instances, byte[] json) {
             this.instances = instances;
             this.json = json;
+        }
+
+        long heapBytes() {
+            return ENTRY_BYTES + (long) json.length;
         }
     }
 
@@ -56,9 +63,9 @@ final class ServiceJsonCache {
 
     private void remember(Name name, Encoded encoded) {
         Encoded former = recent.put(name, encoded);
-        bytes += encoded.json.length - (former == null ? 0 : former.json.length);
+        bytes += encoded.heapBytes() - (former == null ? 0 : former.heapBytes());
         for (Iterator<Encoded> oldest = recent.values().iterator(); bytes > MOST_BYTES; oldest.remove()) {
-            bytes -= oldest.next().json.length;
+            bytes -= oldest.next().heapBytes();
         }
     }
 }

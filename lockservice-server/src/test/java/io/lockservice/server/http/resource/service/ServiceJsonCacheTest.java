@@ -11,7 +11,9 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
+import io.lockservice.settings.MemoryBudget;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -56,6 +58,19 @@ final class ServiceJsonCacheTest {
             check(new Name("/ls/paris/services/s" + i), large, 8 + i);
         }
         check(WEB, large, 20);
+    }
+
+    @Test
+    void emptyServicesCountWithMoreThanTheirJson() {
+        // The cache does not notice a change within a list, so the reply shows whether it has forgotten the service.
+        List<Registered> changing = new ArrayList<>();
+        check(WEB, changing, 7);
+        changing.addAll(instances(1, 10));
+        long budgetBytes = new MemoryBudget(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
+        for (long i = 0; i < budgetBytes / 200; i++) {
+            encoded.service(new Name("/ls/paris/services/s" + i), List.of(), 7);
+        }
+        check(WEB, changing, 8);
     }
 
     @Test
