@@ -64,6 +64,8 @@
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:MarkSweepAlwaysCompactCount=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.options}</tests.jvm>
     <!-- Further options for the JVMs of the tests. The build names no collector, because Java refuses to start if the user names another. -->
     <tests.options/>
+    <!-- Maven ends a JVM of the tests after this time. -->
+    <tests.seconds>3600</tests.seconds>
     <!-- The user's shell may be set up for a real cell. The tests must not see its address or credentials. -->
     <tests.hidden.variables>LOCKSERVICE_CELL,LOCKSERVICE_CELL_ID,LOCKSERVICE_URLS,LOCKSERVICE_AUTHORITY,LOCKSERVICE_CERTIFICATE,LOCKSERVICE_KEY,LOCKSERVICE_BEARER_TOKEN,LOCKSERVICE_BEARER_TOKEN_FILE</tests.hidden.variables>
     <!-- A fixed time makes two builds of one commit give the same jars. -->
@@ -658,7 +660,7 @@
               <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
-            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${tests.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
@@ -845,6 +847,18 @@
       </activation>
       <properties>
         <tests.left.out/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A soak run may take any time. -->
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>soak.minutes</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.seconds>0</tests.seconds>
       </properties>
     </profile>
   </profiles>

@@ -4,6 +4,8 @@
 const { existsSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { setFlagsFromString } = require('node:v8');
+const { runInNewContext } = require('node:vm');
 const { Client, OutcomeUnknownError } = require('../lib/index.js');
 
 const client = new Client({ leaseMs: Number(process.argv[2]), timeoutMs: Number(process.argv[3]) });
@@ -87,6 +89,12 @@ const commands = {
     },
     ephemeral: async (path) => void (await (await client.session()).request('PUT', path, { body: Buffer.alloc(0) })),
     get: async (path) => (await client.request('GET', path)).body.toString().trim(),
+    heap() {
+        setFlagsFromString('--expose-gc');
+        runInNewContext('gc()');
+        const { heapUsed, external } = process.memoryUsage();
+        return heapUsed + external;
+    },
     close: () => client.close(),
 };
 

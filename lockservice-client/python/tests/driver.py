@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 import threading
 import time
+import tracemalloc
 from concurrent.futures import ThreadPoolExecutor
 
 import lockservice
@@ -126,6 +128,10 @@ class Commands:
 
     def get(self, path: str) -> object:
         return client.request("GET", path).body.decode().strip()
+
+    def heap(self) -> object:
+        gc.collect()
+        return tracemalloc.get_traced_memory()[0]
 
     def close(self) -> None:
         client.close()

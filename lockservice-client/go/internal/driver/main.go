@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -71,6 +72,12 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 		return "ok", cycle(ctx, name, second)
 	case "many":
 		return "ok", many(ctx, name, second)
+	case "heap":
+		var memory runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&memory)
+		// The stacks count, so that a leak of goroutines shows.
+		return memory.HeapAlloc + memory.StackInuse, nil
 	case "close":
 		return "ok", client.Close()
 	case "remaining":

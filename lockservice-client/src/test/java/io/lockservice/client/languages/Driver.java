@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
  * watch NAME                     prints "seen CONTENT", or "seen -"
  * ephemeral PATH                 sends a PUT in a new session
  * get PATH                       the body
+ * heap                           the live bytes after a collection. Not in Java. Python needs PYTHONTRACEMALLOC=1
  * close                          shuts the client down
  * </pre>
  *

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The languages that have a client, and how to run their programs. */
-enum Language {
+public enum Language {
     PYTHON,
     GO,
     NODE,
@@ -23,7 +23,7 @@ enum Language {
     LOCKCTL;
 
     /** The clients whose drivers know all commands. */
-    static final List<Language> LIBRARIES = List.of(PYTHON, GO, NODE, JAVA);
+    public static final List<Language> LIBRARIES = List.of(PYTHON, GO, NODE, JAVA);
 
     /** The languages whose client is in the directory of their name. */
     static final List<Language> SMALL = List.of(PYTHON, GO, NODE);
@@ -39,12 +39,12 @@ enum Language {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    Path sources() {
+    public Path sources() {
         return Path.of(toString()).toAbsolutePath();
     }
 
     /** The command of the driver, with the client in {@code sources}. */
-    List<String> driver(Path sources) throws IOException, InterruptedException {
+    public List<String> driver(Path sources) throws IOException, InterruptedException {
         return switch (this) {
             case PYTHON -> List.of("env", "PYTHONPATH=" + sources, "python3", sources + "/tests/driver.py");
             case GO -> List.of(goDriver(sources));
@@ -72,7 +72,7 @@ enum Language {
     }
 
     /** Python and Node come from the directory in the variable OLDEST_RUNTIMES, if that is set. No tool may download anything. */
-    static ProcessBuilder program(List<String> command, Map<String, String> variables) {
+    public static ProcessBuilder program(List<String> command, Map<String, String> variables) {
         ProcessBuilder program = new ProcessBuilder(command).redirectErrorStream(true);
         Map<String, String> environment = program.environment();
         environment.keySet().removeIf(name -> name.startsWith("LOCKSERVICE_"));
