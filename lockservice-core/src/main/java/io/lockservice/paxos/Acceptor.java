@@ -30,6 +30,9 @@ final class Acceptor {
     /** Values after the chosen prefix may always take this much memory, even if the window is smaller. */
     static final long LEAST_AHEAD_BYTES = 1 << 20;
 
+    /** The holder of a recovered lease, if the journal does not show which replica has it. */
+    private static final int UNKNOWN = -1;
+
     private final int self;
     private final Settings settings;
     private final PaxosHost host;
@@ -37,8 +40,8 @@ final class Acceptor {
     private ProposalNumber promised = ProposalNumber.NONE;
 
     /**
-     * The last number that was promised to its proposer. Only that replica can hold the lease. A restart may raise {@link #promised}
-     * above it, to the number of an entry that was learned from a peer.
+     * The last number that was promised to its proposer. A restart may raise {@link #promised} above it, to the number of
+     * an entry that was learned from a peer.
      */
     private ProposalNumber given = ProposalNumber.NONE;
 
@@ -86,7 +89,11 @@ final class Acceptor {
 
     /** Ends recovery. A lease of {@code earlierLeaseMs} that was granted before the restart may still be valid. */
     void recovered(long earlierLeaseMs, long nowNanos) {
-        if (!given.equals(ProposalNumber.NONE)) {
+        if (promised.isAbove(given)) {
+            // Either proposer may hold the lease: up to version 8, an acceptor followed a learned number without
+            // journaling a promise.
+            grant(UNKNOWN, earlierLeaseMs, nowNanos);
+        } else if (!given.equals(ProposalNumber.NONE)) {
             grant(given.replicaId(), earlierLeaseMs, nowNanos);
         }
     }
@@ -108,7 +115,7 @@ final class Acceptor {
 
     /** The leader with this number gave up its lease. */
     void endLease(ProposalNumber number) {
-        if (number.equals(given)) {
+        if (number.equals(given) && leaseHolder != UNKNOWN) {
             leaseHolder = 0;
         }
     }
@@ -194,6 +201,10 @@ final class Acceptor {
     /** Never shortens the lease of a leader, because the leader may not know of the later grant. */
     private void grant(int leader, long leaseMs, long nowNanos) {
         long endNanos = nowNanos + leaseMs * 1_000_000;
+        if (leaseHolder == UNKNOWN) {
+            // The recovered lease may be this leader's, so it must not get shorter.
+            leaseHolder = leader;
+        }
         if (leaseHolder != leader || endNanos - leaseEndNanos > 0) {
             leaseEndNanos = endNanos;
         }

@@ -165,6 +165,21 @@ class ElectionTest {
         assertEquals(outdated, follower.promised());
     }
 
+    /** Version 8 could follow replica 3 with this journal. */
+    @Test
+    void aRestartDoesNotGiveTheLeaseToTheLastPromiseIfAnEntryIsAboveIt() {
+        Paxos follower = cell.node(2).paxos;
+        ProposalNumber former = new ProposalNumber(1, 1);
+        ProposalNumber current = new ProposalNumber(2, 3);
+        follower.receive(1, 1, new PaxosMessage.Heartbeat(former, 1, 0, 0, 0), 0);
+        follower.receive(3, 3, new PaxosMessage.ChosenEntries(List.of(new LogEntry(1, current, Value.NO_OP)), 1), 0);
+        follower = cell.restart(2).paxos;
+        follower.receive(1, 1, new PaxosMessage.Resigned(former, 1), 0);
+        follower.receive(1, 1, new PaxosMessage.Prepare(current.next(1), 2), 0);
+        assertEquals(1, cell.count(PaxosMessage.Rejected.class));
+        assertEquals(current, follower.promised());
+    }
+
     @Test
     void aCellThatRestartsWaitsForALeaseThatMayStillRun() {
         PaxosFixture.Node leader = cell.elect();

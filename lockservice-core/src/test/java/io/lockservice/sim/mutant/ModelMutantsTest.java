@@ -131,7 +131,7 @@ final class ModelMutantsTest {
                     new Mutant(
                             "a late resignation ends the lease of a later leader",
                             "paxos/Acceptor",
-                            "if (number.equals(given)) {",
+                            "if (number.equals(given) && leaseHolder != UNKNOWN) {",
                             "if (true) {")),
             new Caught(
                     "replica.LeaseSettingsTest",
