@@ -270,7 +270,8 @@ class EditsTest {
 
     private List<Long> matchingCounts(String file) {
         return Stream.of(-1L, 0L, 1L, 2L, 1L << 32)
-                .filter(count -> cell.query(new Request.Expect(name(file), count, null, "", List.of())) instanceof Reply.Done)
+                .filter(count ->
+                        cell.query(new Request.Expect(name(file), count, null, "", List.of())) instanceof Reply.Done)
                 .toList();
     }
 

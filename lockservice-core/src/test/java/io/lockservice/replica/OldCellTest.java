@@ -40,10 +40,15 @@ final class OldCellTest {
 
         long epoch = cell.leader().running().state().epoch();
         long renewedMs = cell.nowMs();
-        assertInstanceOf(Reply.KeptAlive.class, cell.leader().call(new Request.KeepAlive("old", 0, Request.KeepAlive.NO_ACK)));
+        assertInstanceOf(
+                Reply.KeptAlive.class, cell.leader().call(new Request.KeepAlive("old", 0, Request.KeepAlive.NO_ACK)));
         cell.run(LEASE_MS - 1_000);
-        Reply.LockState lock = assertInstanceOf(Reply.LockState.class, cell.leader().call(new Request.GetLock(LOCK)));
-        assertEquals((double) (cell.nowMs() - grantedMs), (double) lock.holders().get(0).heldMs(), 10);
+        Reply.LockState lock =
+                assertInstanceOf(Reply.LockState.class, cell.leader().call(new Request.GetLock(LOCK)));
+        assertEquals(
+                (double) (cell.nowMs() - grantedMs),
+                (double) lock.holders().get(0).heldMs(),
+                10);
         cell.runUntil(() -> !cell.leader().running().state().isAlive("old"));
         long lastedMs = cell.nowMs() - renewedMs;
         assertTrue(lastedMs >= LEASE_MS && lastedMs <= LEASE_MS + 1_000, "the lease has lasted " + lastedMs + " ms");
@@ -112,12 +117,15 @@ final class OldCellTest {
     }
 
     private void open(String session, long leaseMs) {
-        assertInstanceOf(Reply.SessionOpened.class, cell.leader().call(new Request.OpenSession(session, "", leaseMs, Map.of())));
+        assertInstanceOf(
+                Reply.SessionOpened.class, cell.leader().call(new Request.OpenSession(session, "", leaseMs, Map.of())));
     }
 
     private long acquire(String session) {
         Request acquire = new Request.Acquire(LOCK, LockMode.EXCLUSIVE, 0, false, LockCreation.EPHEMERAL, "", 0, null);
-        return assertInstanceOf(Reply.Granted.class, call(session, acquire)).grant().token();
+        return assertInstanceOf(Reply.Granted.class, call(session, acquire))
+                .grant()
+                .token();
     }
 
     private Reply call(String session, Request request) {

@@ -92,7 +92,8 @@ class LargeNumbersTest {
         state.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
         state.riseTo(number);
         RestoredDirectory.make(cell.data(1), "test", 1, 1, data -> {
-            Member only = new Member(1, data, true, "127.0.0.1", cell.busPort(1), cell.uri(1, "").getPort());
+            Member only = new Member(
+                    1, data, true, "127.0.0.1", cell.busPort(1), cell.uri(1, "").getPort());
             return new Checkpoint(number, new Configuration(List.of(only)), state.snapshot());
         });
         cell.start(1);
@@ -105,7 +106,11 @@ class LargeNumbersTest {
         long token = limit - 50;
         startFrom(token);
         try (Listening listening = new Listening(new String[] {cell.zooKeeper(1)});
-                LockService java = LockService.builder().urls(url()).lease(CellProcesses.WITHIN).timeout(CellProcesses.WITHIN).connect()) {
+                LockService java = LockService.builder()
+                        .urls(url())
+                        .lease(CellProcesses.WITHIN)
+                        .timeout(CellProcesses.WITHIN)
+                        .connect()) {
             if (limit == EXACT_IN_JAVASCRIPT) {
                 assertEquals(++token, tokenInNode(true));
                 assertConsoleIsExact(java, ++token);
@@ -143,7 +148,8 @@ class LargeNumbersTest {
 
     private long tokenInNode(boolean watches) throws IOException, InterruptedException {
         String node = Programs.require("node", "nodejs").toString();
-        String library = Path.of("../../../lockservice-client/node/lib").toAbsolutePath().toString();
+        String library =
+                Path.of("../../../lockservice-client/node/lib").toAbsolutePath().toString();
         Programs.Result result = Programs.run(List.of(node, "-e", NODE, library, url(), String.valueOf(watches)));
         assertEquals(0, result.status(), result.output());
         return Long.parseLong(result.output().strip());
@@ -160,7 +166,8 @@ class LargeNumbersTest {
             browser.button("Go back to this version");
             browser.dialogButton("Go back");
             browser.await("is back at revision");
-            assertEquals("green", java.read("/ls/test/config/color").orElseThrow().text());
+            assertEquals(
+                    "green", java.read("/ls/test/config/color").orElseThrow().text());
             browser.checkScripts();
         }
     }
@@ -170,7 +177,8 @@ class LargeNumbersTest {
         byte[] query = "\0\1\0\0\0\1\0\0\0\0\0\0\4test\2ls\0\0\6\0\1".getBytes(UTF_8);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.setSoTimeout(60_000);
-            socket.send(new DatagramPacket(query, query.length, new InetSocketAddress(cell.uri(1, "").getHost(), cell.dnsPort(1))));
+            socket.send(new DatagramPacket(
+                    query, query.length, new InetSocketAddress(cell.uri(1, "").getHost(), cell.dnsPort(1))));
             DatagramPacket reply = new DatagramPacket(new byte[512], 512);
             socket.receive(reply);
             // The record ends with the serial and four times.
@@ -181,7 +189,8 @@ class LargeNumbersTest {
     @Test
     void versionsTurnNegativeAndStartAgainAsInZooKeeper() throws Exception {
         startFrom(1_000);
-        try (RealZooKeeper real = new RealZooKeeper(Files.createDirectory(directory.resolve("real")).toFile());
+        try (RealZooKeeper real = new RealZooKeeper(
+                        Files.createDirectory(directory.resolve("real")).toFile());
                 Listening ofReal = new Listening(new String[] {real.address()});
                 Listening ofCell = new Listening(new String[] {cell.zooKeeper(1)})) {
             for (int first : List.of(Integer.MAX_VALUE - 1, -3)) {
@@ -201,7 +210,8 @@ class LargeNumbersTest {
             int old = version;
             version = client.setData("/a", DATA, old).getVersion();
             versions.add(version);
-            assertThrows(KeeperException.BadVersionException.class, () -> client.setData("/a", DATA, old), "version " + old);
+            assertThrows(
+                    KeeperException.BadVersionException.class, () -> client.setData("/a", DATA, old), "version " + old);
         }
         client.multi(List.of(Op.check("/a", version), Op.delete("/a", version)));
         return versions;
@@ -226,12 +236,14 @@ class LargeNumbersTest {
                 wire.write(Wire.frame(new RequestHeader(xid, OpCode.setData), new SetDataRequest("/a", DATA, version)));
                 Wire.Frame reply = wire.reply();
                 assertEquals(xid, reply.header().getXid());
-                assertEquals(++version, reply.as(new SetDataResponse()).getStat().getVersion());
+                assertEquals(
+                        ++version, reply.as(new SetDataResponse()).getStat().getVersion());
             }
         }
     }
 
-    private static String create(ZooKeeper client, String path, CreateMode mode) throws KeeperException, InterruptedException {
+    private static String create(ZooKeeper client, String path, CreateMode mode)
+            throws KeeperException, InterruptedException {
         return client.create(path, DATA, Ids.OPEN_ACL_UNSAFE, mode);
     }
 
