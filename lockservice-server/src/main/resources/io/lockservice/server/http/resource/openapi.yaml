@@ -2470,8 +2470,8 @@ components:
             for `create`, `permanent` if it is missing. An `until-empty` file is deleted a while after its last child, unless it has its
             own ACLs in a cell with strict ACLs
         attributes: {$ref: '#/components/schemas/Attributes'}
-        contentWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
-        attributeWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
+        contentWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger. A znode also matches modulo 2^32 - 1'}
+        attributeWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger. A znode also matches modulo 2^32 - 1'}
         attribute: {type: string, maxLength: 64, description: 'for `expect`: if the node has this attribute, one of its words is in `oneOf`. Its word `range:a00:a7f` stands for all words of that length from `a00` to `a7f`'}
         oneOf: {type: array, maxItems: 64, items: {type: string}}
     Attributes:
