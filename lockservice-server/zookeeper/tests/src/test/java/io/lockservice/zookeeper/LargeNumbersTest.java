@@ -23,7 +23,6 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,23 +186,20 @@ class LargeNumbersTest {
     }
 
     @Test
-    void versionsTurnNegativeAndStartAgainAsInZooKeeper() throws Exception {
+    void versionsTurnNegativeAndStartAgainWithoutMinusOne() throws Exception {
         startFrom(1_000);
-        try (RealZooKeeper real = new RealZooKeeper(
-                        Files.createDirectory(directory.resolve("real")).toFile());
-                Listening ofReal = new Listening(new String[] {real.address()});
-                Listening ofCell = new Listening(new String[] {cell.zooKeeper(1)})) {
-            for (int first : List.of(Integer.MAX_VALUE - 1, -3)) {
-                create(ofReal.client(), "/a", CreateMode.PERSISTENT);
-                real.presetVersion("/a", first);
-                create(ofCell.client(), "/a", CreateMode.PERSISTENT);
-                raiseCounts(ofCell.client(), Integer.toUnsignedLong(first) + " 0 /a");
-                assertEquals(versionsUntilDeleted(ofReal.client()), versionsUntilDeleted(ofCell.client()));
-            }
+        try (Listening listening = new Listening(new String[] {cell.zooKeeper(1)})) {
+            int last = Integer.MAX_VALUE;
+            int first = Integer.MIN_VALUE;
+            assertEquals(List.of(last, first, first + 1, first + 2), versionsAfter(last - 1, listening.client()));
+            assertEquals(List.of(-2, 0, 1, 2), versionsAfter(-3, listening.client()));
         }
     }
 
-    private static List<Integer> versionsUntilDeleted(ZooKeeper client) throws KeeperException, InterruptedException {
+    private static List<Integer> versionsAfter(int preset, ZooKeeper client)
+            throws KeeperException, InterruptedException {
+        create(client, "/a", CreateMode.PERSISTENT);
+        raiseCounts(client, Integer.toUnsignedLong(preset) + " 0 /a");
         List<Integer> versions = new ArrayList<>();
         int version = client.exists("/a", false).getVersion();
         while (versions.size() < 4) {

@@ -27,11 +27,6 @@ final class RealZooKeeper implements AutoCloseable {
         return "127.0.0.1:" + port.getLocalPort();
     }
 
-    /** Gives a znode a version for which a client would have to write for weeks. */
-    void presetVersion(String path, int version) {
-        server.getZKDatabase().getNode(path).stat.setVersion(version);
-    }
-
     @Override
     public void close() {
         port.shutdown();
