@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -307,6 +308,15 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule NOBODY_LOOKS_FOR_MOUNT_POINTS =
             noClasses().should().callMethod(Files.class, "getFileStore", Path.class);
+
+    /** Vert.x sends a file on the event loop without a pause, and does not see the TLS of a socket loop. */
+    @ArchTest
+    static final ArchRule NOBODY_LETS_VERTX_SEND_A_FILE = noClasses()
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "the target is sendFile of Vert.x",
+                    call -> call.getName().equals("sendFile")
+                            && call.getTargetOwner().getPackageName().startsWith("io.vertx")));
 
     @ArchTest
     static final ArchRule NO_CYCLES =

@@ -2,7 +2,6 @@ package io.lockservice.server.sockets;
 
 import io.lockservice.check.Check;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -10,12 +9,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.FileRegion;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import java.io.EOFException;
-import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.WritableByteChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
@@ -92,33 +86,13 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
 
     /** {@code written} runs once the operating system has the message. A write that fails ends the connection instead. */
     void write(Object message, Runnable written) {
-        try {
-            socket.write(port().tls() != null && message instanceof FileRegion part ? read(part) : message)
-                    .addListener(outcome -> {
-                        if (outcome.isSuccess()) {
-                            written.run();
-                        } else {
-                            cutOff();
-                        }
-                    });
-        } catch (IOException unreadable) {
-            socket.pipeline().fireExceptionCaught(unreadable);
-        }
-    }
-
-    /** Vert.x does not see the TLS, so it expects the operating system to send a file. It passes a megabyte at a time. */
-    private static ByteBuf read(FileRegion part) throws IOException {
-        ByteBuf bytes = Unpooled.buffer(Math.toIntExact(part.count()));
-        try (WritableByteChannel into = Channels.newChannel(new ByteBufOutputStream(bytes))) {
-            while (part.transferred() < part.count()) {
-                if (part.transferTo(into, part.transferred()) <= 0) {
-                    throw new EOFException("the file has become shorter");
-                }
+        socket.write(message).addListener(outcome -> {
+            if (outcome.isSuccess()) {
+                written.run();
+            } else {
+                cutOff();
             }
-            return bytes;
-        } finally {
-            part.release();
-        }
+        });
     }
 
     void flush() {

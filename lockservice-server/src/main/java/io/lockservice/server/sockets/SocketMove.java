@@ -6,7 +6,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -43,8 +42,6 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
             dropEarly();
             return;
         }
-        // Vert.x sends files through this handler, and adds it only to connections with its own TLS.
-        socket.pipeline().addBefore(socket.pipeline().lastContext().name(), null, new ChunkedWriteHandler());
         ChannelHandlerContext context = socket.pipeline().context(this);
         while (!early.isEmpty() && socket.isOpen()) {
             context.fireChannelRead(early.remove());

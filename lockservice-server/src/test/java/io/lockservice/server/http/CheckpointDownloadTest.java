@@ -1,17 +1,27 @@
 package io.lockservice.server.http;
 
+import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Reply;
 import io.lockservice.log.CheckpointName;
+import io.lockservice.process.Backoff;
+import io.lockservice.process.Needs;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +112,31 @@ final class CheckpointDownloadTest extends ResourceTest {
                 assertEquals(200, next.read().status());
             }
         }
+    }
+
+    @Test
+    @Needs(LINUX)
+    void aClientThatLeavesDuringTheFileLeavesItClosed() throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(server.url() + PATH)).build();
+        try (InputStream body = HttpClient.newHttpClient()
+                .send(request, BodyHandlers.ofInputStream())
+                .body()) {
+            assertEquals('0', body.read());
+            assertTrue(isFileOpen());
+        }
+        for (Backoff backoff = new Backoff(); isFileOpen(); ) {
+            backoff.pause();
+        }
+    }
+
+    private boolean isFileOpen() throws IOException {
+        for (File descriptor : Objects.requireNonNull(new File("/proc/self/fd").listFiles())) {
+            if (descriptor.getCanonicalPath().equals(file.toRealPath().toString())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
@@ -73,17 +72,6 @@ final class ClientSocketsTest {
         try (Socket client = connect()) {
             sendLarge(client);
             assertArrayEquals(large, client.getInputStream().readNBytes(large.length));
-        }
-    }
-
-    @Test
-    void aFileArrivesWhole() throws Exception {
-        Path file = Files.write(directory.resolve("file"), large);
-        serve(socket ->
-                socket.handler(request -> socket.sendFile(file.toString()).onComplete(sent -> socket.close())));
-        try (Socket client = connect()) {
-            client.getOutputStream().write(7);
-            assertArrayEquals(large, client.getInputStream().readAllBytes());
         }
     }
 

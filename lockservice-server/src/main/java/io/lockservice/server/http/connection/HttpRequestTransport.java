@@ -3,6 +3,7 @@ package io.lockservice.server.http.connection;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.admission.ReplyMemory;
@@ -16,7 +17,10 @@ import io.lockservice.server.tls.CommonName;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.AsyncFile;
+import io.vertx.core.file.OpenOptions;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -47,6 +51,8 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
     /** The headers of a reply and its objects. */
     private static final int HEAD_BYTES = 1 << 10;
+
+    private static final int FILE_CHUNK_BYTES = 64 << 10;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
@@ -331,14 +337,34 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         return new ResponseStream();
     }
 
+    /** Reads the file in chunks on other threads. Vert.x's own method reads and encrypts on this loop for as long as the client keeps up. */
     @Override
     public Future<Void> sendFile(String path, String type) {
+        return Check.present(Vertx.currentContext(), "an event loop")
+                .owner()
+                .fileSystem()
+                .open(path, new OpenOptions().setWrite(false).setCreate(false))
+                .compose(file -> file.size()
+                        .compose(bytes -> sendChunks(file, bytes, type))
+                        // A read that the close interrupts would be logged as an error.
+                        .eventually(() -> file.exceptionHandler(late -> {}).close()));
+    }
+
+    private Future<Void> sendChunks(AsyncFile file, long bytes, String type) {
         if (isOver()) {
             return Future.succeededFuture();
         }
         response.putHeader(CACHE, CACHE_VALUE);
+        response.putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(bytes));
         type(type);
-        return response.sendFile(path);
+        if (method().equals(HttpMethod.HEAD)) {
+            return response.end();
+        }
+        return file.setReadBufferSize(FILE_CHUNK_BYTES)
+                .pipe()
+                .endOnFailure(false)
+                .to(response)
+                .onFailure(cause -> cutOff());
     }
 
     @Override

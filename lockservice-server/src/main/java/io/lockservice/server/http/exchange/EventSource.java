@@ -215,7 +215,7 @@ public final class EventSource {
         transport.state(stored.revision(), stored.epoch(), server.replicaId());
         server.cellId().addToReply(transport);
         Future<Void> sent = exchange.ownConnection("a file needs a connection of its own: ask for it by HTTP")
-                .sendFile(stored.file().toString(), type);
+                .sendFile(stored.file().toAbsolutePath().toString(), type);
         exchange.waiting().sends(sent);
         return sent;
     }
