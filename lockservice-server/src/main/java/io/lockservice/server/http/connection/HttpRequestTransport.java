@@ -64,6 +64,9 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     private boolean waitsForTurn;
     private boolean closeAfterwards;
 
+    /** Whether sending a file has failed. Vert.x reports the closed connection only later. */
+    private boolean isFileBroken;
+
     private boolean mayWait = true;
 
     /** A transport for {@code request}, whose connection is not ending. The body may still be arriving. */
@@ -313,7 +316,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
     @Override
     public boolean isOver() {
-        return response.ended() || response.closed();
+        return isFileBroken || response.ended() || response.closed();
     }
 
     @Override
@@ -364,7 +367,12 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
                 .pipe()
                 .endOnFailure(false)
                 .to(response)
-                .onFailure(cause -> cutOff());
+                .recover(cause -> {
+                    isFileBroken = true;
+                    cutOff();
+                    // A client that has all bytes may leave before the pipe sees the end of the file.
+                    return response.bytesWritten() == bytes ? Future.succeededFuture() : Future.failedFuture(cause);
+                });
     }
 
     @Override

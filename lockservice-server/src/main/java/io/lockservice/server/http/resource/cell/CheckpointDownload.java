@@ -107,7 +107,9 @@ public final class CheckpointDownload {
                 exchange.record(new Audited("download-backup", fileName));
             }
             reply.send(stored, fileName).onComplete(sent -> {
-                if (sent.failed() && !exchange.isOver()) {
+                if (sent.failed() && exchange.isOver()) {
+                    LOG.log(Level.INFO, "the download of {0} has ended early: {1}", stored.file(), sent.cause());
+                } else if (sent.failed()) {
                     LOG.log(Level.WARNING, "could not send {0} as a backup: {1}", stored.file(), sent.cause());
                     reply.fail(new Problem(
                             ProblemCode.OVERLOADED,
