@@ -75,13 +75,21 @@ final class Resident implements AutoCloseable {
     /** The result of a command. Repeats it while the cell is unavailable. */
     String ask(String... words) throws Exception {
         while (true) {
-            send(words);
-            String result = take(words[0] + ":");
-            if (Workloads.UNAVAILABLE.stream().noneMatch(code -> result.startsWith("error " + code))) {
+            String result = askOnce(words);
+            if (!isUnavailable(result)) {
                 return result;
             }
             System.out.println(language + " repeats " + words[0] + " after " + result);
         }
+    }
+
+    String askOnce(String... words) throws Exception {
+        send(words);
+        return take(words[0] + ":");
+    }
+
+    static boolean isUnavailable(String result) {
+        return Workloads.UNAVAILABLE.stream().anyMatch(code -> result.startsWith("error " + code));
     }
 
     boolean hasSaid(String word) {

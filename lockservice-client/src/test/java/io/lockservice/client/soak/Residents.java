@@ -68,7 +68,14 @@ final class Residents implements AutoCloseable {
         assertTrue(lastToken.getAndSet(token) < token, "a token has not risen: " + token);
         String[] file = holder.ask("read", COUNT).split(" ", 2);
         assertEquals(count.toString(), file[0], file[1]);
-        served(holder.ask("write", COUNT, Long.toString(count.incrementAndGet()), file[1]));
+        String[] write = {"write", COUNT, Long.toString(count.incrementAndGet()), file[1]};
+        String result = holder.askOnce(write);
+        if (Resident.isUnavailable(result)) {
+            // Only the watchers judge a repeated write. Its condition fails if the first attempt has gone through.
+            holder.ask(write);
+        } else {
+            served(result);
+        }
         for (Resident each : all) {
             each.await("seen", count);
         }
