@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -116,11 +117,27 @@ final class CarelessClients {
                 413,
                 ask("POST", "/v1/txn", null, "{\"then\":[" + joined(128, n -> READ) + "]}")
                         .status());
-        assertFalse(untilFull(16, n -> ask("POST", "/v1/txn", null, READING)));
+        assertFalse(untilFull(16, n -> askForLargeReply(null, READING)));
         String session = open("{\"leaseMs\":3600000}");
-        assertTrue(untilFull(400, n -> ask("POST", "/v1/txn", session, WRITING)));
+        assertTrue(untilFull(400, n -> askForLargeReply(session, WRITING)));
         close(List.of(session));
         recover();
+    }
+
+    /**
+     * Sends a transaction beside those of the other threads, but repeats it in turn. The replica has room for only one of these replies,
+     * and disconnects the other readers. On a busy machine, a thread that retries among 15 others can lose for minutes.
+     */
+    private Answer askForLargeReply(@Nullable String session, String transaction) throws Exception {
+        byte[] body = transaction.getBytes(StandardCharsets.UTF_8);
+        String key = UUID.randomUUID().toString();
+        Answer first = clients.get().tryOnce("POST", "/v1/txn", session, body, key);
+        if (first != null) {
+            return first;
+        }
+        synchronized (this) {
+            return ask("POST", "/v1/txn", session, transaction);
+        }
     }
 
     /** Each instance has 250 KB in the state, and several megabytes as parsed JSON. */
