@@ -167,7 +167,7 @@ public enum ProblemCode {
             "Nothing was done. Try again after Retry-After, and wait for locks and events instead of asking again and again."),
     NO_LEADER(
             503,
-            Decided.NOT,
+            Decided.UNDECIDED,
             "The cell has no leader",
             "Try again shortly. A write may have been done: retry it with the same Idempotency-Key to find out."),
     OVERLOADED(503, Decided.BEFORE_LOG, "The replica is overloaded", "Nothing was done. Try again after Retry-After."),
@@ -182,7 +182,7 @@ public enum ProblemCode {
             Decided.BEFORE_LOG,
             "The replica's state is too old",
             "The state may be older than maxStaleMs. Ask another replica."),
-    INTERNAL(500, Decided.NOT, "Internal error of the replica", "The cause is in the log of the replica."),
+    INTERNAL(500, Decided.UNDECIDED, "Internal error of the replica", "The cause is in the log of the replica."),
     URI_TOO_LONG(
             414,
             Decided.BY_REQUEST,
@@ -208,7 +208,7 @@ public enum ProblemCode {
         BEFORE_LOG,
 
         /** Not at all: even this attempt may be executed. */
-        NOT
+        UNDECIDED
     }
 
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -26,7 +26,7 @@ import io.lockservice.cell.event.Deliveries;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.forecast.CallConflicts;
-import io.lockservice.cell.forecast.Forecast;
+import io.lockservice.cell.forecast.WriteCostEstimator;
 import io.lockservice.cell.history.PastVersion;
 import io.lockservice.cell.history.PastVersions;
 import io.lockservice.cell.read.Queries;
@@ -80,7 +80,7 @@ public final class StateMachine {
     private State state;
     private Queries queries;
     private Rights rights;
-    private Forecast forecast;
+    private WriteCostEstimator costEstimator;
     private CallConflicts conflicts;
     private Execution execution;
     private DedupTable dedup;
@@ -108,10 +108,10 @@ public final class StateMachine {
         dedup = new DedupTable(state);
         events = new EventLog(state.heapLimit());
         inboxes = new Inboxes(state.heapLimit());
-        deliveries = new Deliveries(state.namespace(), state.handles(), state.sessions(), state.undelivered(), inboxes);
+        deliveries = new Deliveries(state.namespace(), state.handles(), state.sessions(), state.pendingDeliveries(), inboxes);
         execution = new Execution(state, dedup, rights, inboxes, firstMaxContentBytes);
         queries = new Queries(state, aclFiles, rights, events);
-        forecast = new Forecast(state, dedup, rights, execution);
+        costEstimator = new WriteCostEstimator(state, dedup, rights, execution);
         tables = Stream.of(state.tables(), dedup.tables(), List.<Table>of(events, inboxes))
                 .flatMap(List::stream)
                 .toList();
@@ -125,7 +125,7 @@ public final class StateMachine {
         state = other.state;
         queries = other.queries;
         rights = other.rights;
-        forecast = other.forecast;
+        costEstimator = other.costEstimator;
         conflicts = other.conflicts;
         dedup = other.dedup;
         events = other.events;
@@ -579,8 +579,8 @@ public final class StateMachine {
     }
 
     /** What a write would do to the current state. */
-    public Forecast forecast() {
-        return forecast;
+    public WriteCostEstimator costEstimator() {
+        return costEstimator;
     }
 
     /** The number of living sessions. */

@@ -56,7 +56,7 @@ public final class CheckpointPolicy {
      */
     private static final long SHRUNK_BYTES = 64 << 20;
 
-    /** So many events take as long as an ordinary command. */
+    /** Replaying this many events takes about as long as replaying one ordinary command. */
     private static final int CHANGES_IN_A_COMMAND = 8;
 
     /** Number of regular checkpoints to keep. */

@@ -36,8 +36,8 @@ public final class Gateway {
      */
     static final int LATER_WRITES = RequestOutcomes.KEPT / 4;
 
-    /** The line of calls that have no order with others. */
-    public static final long NO_LINE = 0;
+    /** The ordering key of calls that have no order with others. */
+    public static final long NO_ORDERING_KEY = 0;
 
     /** Maximum number of calls that are sent again or ended in one step, so that steps stay much shorter than a leader's lease. */
     static final int DUE_AT_ONCE = 1_000;
@@ -150,19 +150,19 @@ public final class Gateway {
 
     /** Accepts a call that has no order with others. */
     public void called(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
-        called(callId, clientCall, NO_LINE, timeoutMs, sinceNanos, nowNanos);
+        called(callId, clientCall, NO_ORDERING_KEY, timeoutMs, sinceNanos, nowNanos);
     }
 
     /**
      * Accepts a call from a client.
      *
      * @param callId unique and increasing
-     * @param line the writes of one line go to the leader in the order of their arrival
+     * @param orderingKey writes with equal keys go to the leader in the order of their arrival
      * @param timeoutMs how long the client waits for an answer, in addition to the {@code waitMs} of the call
      * @param sinceNanos the earliest time at which the client may have sent the call: before {@code nowNanos} if this
      *     replica was stalled
      */
-    public void called(long callId, ClientCall clientCall, long line, long timeoutMs, long sinceNanos, long nowNanos) {
+    public void called(long callId, ClientCall clientCall, long orderingKey, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
         long bytes = lengths.of(clientCall);
         Footprint footprint = Footprint.of(request);
@@ -188,7 +188,7 @@ public final class Gateway {
         }
         noticeLeader();
         open.put(call.callId, call);
-        call.large = largeWrites.add(place.count().tenant(), line, request, bytes, call);
+        call.large = largeWrites.add(place.count().tenant(), orderingKey, request, bytes, call);
         if (call.large != null) {
             schedule(call, call.deadlineNanos);
             startLargeWrites(nowNanos);

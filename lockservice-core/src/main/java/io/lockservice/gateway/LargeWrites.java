@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets only a window of large writes be in flight, and the others wait for their turn. The queues of the bus, the log and the
  * disks keep their order. So only what stays out of them cannot delay small commands. A small write waits only behind those of its own
- * line: a program that sends two writes on one channel does not expect the second to happen first.
+ * ordering key: a program that sends two writes on one channel does not expect the second to happen first.
  */
 final class LargeWrites<T> {
     /** A write is large if it is more than this part of the window. */
@@ -19,22 +19,22 @@ final class LargeWrites<T> {
     private final long windowBytes;
     private final FairQueue<Write> waiting = new FairQueue<>();
 
-    /** The number of waiting writes of each line that has any. */
-    private final Map<Long, Integer> lines = new HashMap<>();
+    /** The number of waiting writes of each ordering key that has any. */
+    private final Map<Long, Integer> waitingByOrderingKey = new HashMap<>();
 
     private long sentBytes;
 
     /** One write that needs a turn. */
     final class Write {
         private final T call;
-        private final long line;
+        private final long orderingKey;
         private final long bytes;
         private FairQueue<Write>.@Nullable Turn turn;
         private boolean isInWindow;
         private boolean hasLeft;
 
-        private Write(T call, long line, long bytes) {
-            this.line = line;
+        private Write(T call, long orderingKey, long bytes) {
+            this.orderingKey = orderingKey;
             this.call = call;
             this.bytes = bytes;
         }
@@ -48,7 +48,7 @@ final class LargeWrites<T> {
         void leave() {
             if (turn != null && !hasLeft) {
                 turn.leave();
-                countIn(line, -1);
+                countIn(orderingKey, -1);
             }
             hasLeft = true;
             sentBytes -= isInWindow ? bytes : 0;
@@ -62,24 +62,24 @@ final class LargeWrites<T> {
 
     /** Adds a call if it needs a turn; else returns null. A request for a lock is never large, because it may stay open for long. */
     @Nullable
-    Write add(Tenant tenant, long line, Request request, long bytes, T call) {
+    Write add(Tenant tenant, long orderingKey, Request request, long bytes, T call) {
         boolean isLarge = bytes > windowBytes / SMALL_SHARE && !(request instanceof Request.Acquire);
-        if (!(request instanceof Request.Write) || !(isLarge || lines.containsKey(line))) {
+        if (!(request instanceof Request.Write) || !(isLarge || waitingByOrderingKey.containsKey(orderingKey))) {
             return null;
         }
-        // The queue keeps the order within a tenant, and a line without a principal may carry several sessions.
-        Tenant ordered = line == Gateway.NO_LINE || tenant.isPrincipal()
+        // The queue keeps the order within a tenant, and a connection without a principal may carry several sessions.
+        Tenant ordered = orderingKey == Gateway.NO_ORDERING_KEY || tenant.isPrincipal()
                 ? tenant
-                : new Tenant(Tenant.Kind.CONNECTION, Long.toString(line));
-        Write write = new Write(call, line, isLarge ? bytes : 0);
+                : new Tenant(Tenant.Kind.CONNECTION, Long.toString(orderingKey));
+        Write write = new Write(call, orderingKey, isLarge ? bytes : 0);
         write.turn = waiting.add(ordered, bytes, write);
-        countIn(line, 1);
+        countIn(orderingKey, 1);
         return write;
     }
 
-    private void countIn(long line, int change) {
-        if (line != Gateway.NO_LINE) {
-            lines.merge(line, change, (had, more) -> had + more == 0 ? null : had + more);
+    private void countIn(long orderingKey, int change) {
+        if (orderingKey != Gateway.NO_ORDERING_KEY) {
+            waitingByOrderingKey.merge(orderingKey, change, (had, more) -> had + more == 0 ? null : had + more);
         }
     }
 
@@ -91,7 +91,7 @@ final class LargeWrites<T> {
             return null;
         }
         write.turn = null;
-        countIn(write.line, -1);
+        countIn(write.orderingKey, -1);
         write.isInWindow = true;
         sentBytes += write.bytes;
         return write.call;

@@ -37,7 +37,7 @@ public final class Learner {
     private final PaxosHost host;
     private final LogWindow log;
     private final LogSender sender;
-    private final EarlyChunks early = new EarlyChunks();
+    private final OutOfOrderChunks outOfOrder = new OutOfOrderChunks();
 
     private long targetSlot;
 
@@ -171,7 +171,7 @@ public final class Learner {
 
     /** Whether this replica has the next chosen slot, and has left it to a later step. */
     boolean hasLeftWork() {
-        return left != null || early.continues(log.chosenSlot());
+        return left != null || outOfOrder.continues(log.chosenSlot());
     }
 
     /** Whether this replica applies slots more slowly than the leader proposes them. */
@@ -181,7 +181,7 @@ public final class Learner {
 
     /** Applies what an earlier step has left. */
     void goOn(long nowNanos) {
-        if (early.continues(log.chosenSlot())) {
+        if (outOfOrder.continues(log.chosenSlot())) {
             applyChunks();
             askIfDone(nowNanos);
         }
@@ -194,7 +194,7 @@ public final class Learner {
     void dropLeftWork() {
         left = null;
         overtaking = null;
-        early.clear();
+        outOfOrder.clear();
     }
 
     private void choose() {
@@ -254,7 +254,7 @@ public final class Learner {
 
     /** Handles chosen entries from a peer. */
     void learn(int from, PaxosMessage.ChosenEntries message, long nowNanos) {
-        early.add(message.entries());
+        outOfOrder.add(message.entries());
         applyChunks();
         targetSlot = Math.max(targetSlot, message.chosenSlot());
         if (from == source) {
@@ -263,8 +263,8 @@ public final class Learner {
     }
 
     private void applyChunks() {
-        while (early.continues(log.chosenSlot()) && !host.isStepFull()) {
-            List<LogEntry> chunk = early.take(log.chosenSlot());
+        while (outOfOrder.continues(log.chosenSlot()) && !host.isStepFull()) {
+            List<LogEntry> chunk = outOfOrder.take(log.chosenSlot());
             int done = 0;
             for (; done < chunk.size() && !host.isStepFull(); done++) {
                 if (chunk.get(done).slot() == log.chosenSlot() + 1) {
@@ -272,7 +272,7 @@ public final class Learner {
                     choose();
                 }
             }
-            early.add(chunk.subList(done, chunk.size()));
+            outOfOrder.add(chunk.subList(done, chunk.size()));
         }
     }
 
@@ -285,7 +285,7 @@ public final class Learner {
 
     private boolean mayAskForMore() {
         return askedSlot <= log.chosenSlot()
-                && !early.continues(log.chosenSlot())
+                && !outOfOrder.continues(log.chosenSlot())
                 && !host.isSkippingLog()
                 && !isProposalOnItsWay();
     }
@@ -326,7 +326,7 @@ public final class Learner {
     /** Asks again if a reply is late, usually another peer, and journals the end of the chosen prefix from time to time. */
     void tick(long nowNanos) {
         if (missingSlots() == 0) {
-            early.clear();
+            outOfOrder.clear();
         }
         // A learner asks regularly: it may not know the leader, and the leader may not know its address.
         boolean waiting = log.chosenSlot() < targetSlot

@@ -62,18 +62,18 @@ public sealed interface Input {
      *     the call
      * @param maxStaleMs {@link #LINEARIZABLE}, or the maximum age of this replica's state in milliseconds at which it
      *     may answer a read itself ({@link Long#MAX_VALUE}: any age)
-     * @param line stands for a connection whose writes go to the leader in the order of their arrival; else {@link #NO_LINE}
+     * @param orderingKey stands for a connection whose writes go to the leader in the order of their arrival; else {@link #NO_ORDERING_KEY}
      */
-    record Called(long callId, ClientCall call, long timeoutMs, long maxStaleMs, long line) implements Input {
+    record Called(long callId, ClientCall call, long timeoutMs, long maxStaleMs, long orderingKey) implements Input {
         /** The call has no order with others. */
-        public static final long NO_LINE = Gateway.NO_LINE;
+        public static final long NO_ORDERING_KEY = Gateway.NO_ORDERING_KEY;
 
         /** The answer must reflect every write that was acknowledged before the call arrived. */
         public static final long LINEARIZABLE = -1;
 
         /** A call that has no order with others. */
         public Called(long callId, ClientCall call, long timeoutMs, long maxStaleMs) {
-            this(callId, call, timeoutMs, maxStaleMs, NO_LINE);
+            this(callId, call, timeoutMs, maxStaleMs, NO_ORDERING_KEY);
         }
     }
 

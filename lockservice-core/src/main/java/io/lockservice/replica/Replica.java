@@ -33,7 +33,7 @@ import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Paxos;
 import io.lockservice.paxos.PaxosHost;
 import io.lockservice.paxos.PaxosMessage;
-import io.lockservice.replica.peers.DiskRooms;
+import io.lockservice.replica.peers.PeerDiskSpace;
 import io.lockservice.replica.peers.FullHeaps;
 import io.lockservice.replica.peers.Links;
 import io.lockservice.replica.peers.PeerReport;
@@ -89,14 +89,14 @@ public final class Replica {
     private final ElapsedTimes elapsed;
     private final CheckpointDuties checkpoints;
     private final DigestDuties digests;
-    private final DiskRooms rooms;
+    private final PeerDiskSpace diskSpace;
     private final FullHeaps heaps;
     private final Versions versions;
     private final Links links;
     private final PreferredLeader preferred;
     private final VersionDuties levels;
     private final CellIdentity identity;
-    private final Pace pace;
+    private final DeadlineCheckSchedule deadlineChecks;
     private CallObserver observer = CallObserver.NONE;
     private boolean isStopping;
     private long nowNanos;
@@ -167,11 +167,11 @@ public final class Replica {
         leadership = paxos.leadership();
         checkpoints = new CheckpointDuties(settings, recovered, state, paxos, outbox, links, forCheckpoints);
         preferred = new PreferredLeader(settings.priority(), settings.values().get(PAXOS_LEASE_MS), leadership);
-        rooms = new DiskRooms(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
+        diskSpace = new PeerDiskSpace(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
         heaps = new FullHeaps(self, paxos, state::firmHeapBytes, new HeapReports());
         levels = new VersionDuties(settings, state, paxos, versions, this::administered);
         identity = new CellIdentity(settings, recovered.backup() != null, paxos, state::level);
-        pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
+        deadlineChecks = new DeadlineCheckSchedule(settings.values().get(CLOCK_TICK_MS), nowNanos);
         administration = new Administration(self, paxos, this::administered);
         bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
         newTerm = () ->
@@ -214,7 +214,7 @@ public final class Replica {
         long pauseNanos = nanos - nowNanos;
         // A step is late only by the time since it was due, not since the last step. Otherwise a replica on a busy
         // machine would drop too many requests.
-        boolean isLate = nanos - pace.dueNanos() >= STALL_NANOS;
+        boolean isLate = nanos - deadlineChecks.dueNanos() >= STALL_NANOS;
         nowNanos = nanos;
         outbox.at(nanos);
         elapsed.at(nanos);
@@ -225,7 +225,7 @@ public final class Replica {
             term.stalled(pauseNanos);
             paxos.heldUp(pauseNanos);
         }
-        term.stepped(pauseNanos, Math.max(0, nanos - pace.dueNanos()), pauseNanos >= STALL_NANOS);
+        term.stepped(pauseNanos, Math.max(0, nanos - deadlineChecks.dueNanos()), pauseNanos >= STALL_NANOS);
         reads.startStep();
         appliedWork = 0;
         paxos.goOn(nanos);
@@ -236,7 +236,7 @@ public final class Replica {
             outbox.release();
             isDisturbed |= !isRoutine(input);
         }
-        boolean checks = pace.isToCheck(nanos);
+        boolean checks = deadlineChecks.isToCheck(nanos);
         if (checks) {
             checkDeadlines();
             outbox.release();
@@ -254,10 +254,10 @@ public final class Replica {
             happened.clear();
         }
         if (checks) {
-            pace.checked(restNanos(), nanos);
+            deadlineChecks.checked(restNanos(), nanos);
         }
         if (isDisturbed) {
-            pace.disturbed(nanos);
+            deadlineChecks.disturbed(nanos);
         }
         return outbox.take();
     }
@@ -284,8 +284,8 @@ public final class Replica {
         }
         // Commands gather for less than a tick.
         long gatheringNanos = leadership.gatheringNanos(nowNanos);
-        boolean isSooner = gatheringNanos > 0 && gatheringNanos < pace.dueNanos() - nowNanos;
-        return isSooner ? nowNanos + gatheringNanos : pace.dueNanos();
+        boolean isSooner = gatheringNanos > 0 && gatheringNanos < deadlineChecks.dueNanos() - nowNanos;
+        return isSooner ? nowNanos + gatheringNanos : deadlineChecks.dueNanos();
     }
 
     /** Heartbeats, their answers and reports arrive all the time, and what they change is handled at once. */
@@ -309,7 +309,7 @@ public final class Replica {
             levels.tick();
         }
         bootstrap.tick(nowNanos);
-        rooms.tick(nowNanos);
+        diskSpace.tick(nowNanos);
         heaps.tick(nowNanos);
         gateway.follow(state.incarnationOf(settings.replicaId()));
         reportToPeers();
@@ -325,7 +325,7 @@ public final class Replica {
     }
 
     private void reportToPeers() {
-        boolean canWrite = rooms.own() != DiskSpace.NONE
+        boolean canWrite = diskSpace.own() != DiskSpace.NONE
                 && outbox.unsyncedNanos() < settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
         links.tick(configuration(), new PeerReport.Condition(canWrite, isStopping, isServing()));
     }
@@ -338,7 +338,7 @@ public final class Replica {
 
     /**
      * The time until something is due, if nothing happens before. Leaves out what is done twice a second or less often, because
-     * {@link Pace} allows no long rest anyway.
+     * {@link DeadlineCheckSchedule} allows no long rest anyway.
      */
     private long restNanos() {
         if (checkpoints.isBusy()
@@ -372,7 +372,7 @@ public final class Replica {
         } else if (input instanceof Input.LeaseOver over) {
             term.leaseOver(over.session());
         } else if (input instanceof Input.DiskRoomChanged changed) {
-            rooms.changed(changed.room(), nowNanos);
+            diskSpace.changed(changed.room(), nowNanos);
             checkpoints.roomChanged(changed.room());
         } else if (input instanceof Input.HeapLimit limit) {
             heaps.limit(limit.bytes());
@@ -414,7 +414,7 @@ public final class Replica {
         } else if (message instanceof Message.Backlog backlog) {
             links.backlog(from, backlog.exists());
         } else if (message instanceof Message.Room said) {
-            rooms.received(from, said.room(), nowNanos);
+            diskSpace.received(from, said.room(), nowNanos);
         } else if (message instanceof Message.HeapFull) {
             heaps.received(from, nowNanos);
         } else if (message instanceof Message.HeapSize size) {
@@ -444,7 +444,7 @@ public final class Replica {
                         leadership.leader(),
                         paxos.chosenSlot(),
                         id -> leadership.view(id, nowNanos),
-                        rooms::room,
+                        diskSpace::room,
                         id -> links.healthOf(id, configuration().ids()))
                 .describe(state)
                 .withLevel(levels.describe());
@@ -528,7 +528,7 @@ public final class Replica {
                         heaps.limitBytes(),
                         state.pastVersions().size(),
                         state.pastVersions().heapBytes()),
-                rooms.own(),
+                diskSpace.own(),
                 lastLocks,
                 identity.id());
     }
@@ -663,10 +663,10 @@ public final class Replica {
             return outbox.unsyncedBytes();
         }
 
-        /** Does not count the time for which the disk is full, because {@link DiskRooms} handles that. */
+        /** Does not count the time for which the disk is full, because {@link PeerDiskSpace} handles that. */
         @Override
         public long unsyncedNanos() {
-            return rooms.own() == DiskSpace.NONE ? 0 : outbox.unsyncedNanos();
+            return diskSpace.own() == DiskSpace.NONE ? 0 : outbox.unsyncedNanos();
         }
 
         @Override
@@ -750,12 +750,12 @@ public final class Replica {
             return leadership.propose(
                     encoded.toBytes(),
                     !state.waitsBehindOthers(command),
-                    state.forecast().workOf(command));
+                    state.costEstimator().workOf(command));
         }
 
         @Override
         public boolean hasRoomToGrow() {
-            return rooms.isEnoughToGrow(nowNanos);
+            return diskSpace.isEnoughToGrow(nowNanos);
         }
 
         @Override

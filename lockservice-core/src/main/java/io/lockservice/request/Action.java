@@ -12,7 +12,7 @@ public enum Action {
     CREATE_PARENTS(Balance.ADDS),
     /** Replaces the content or attributes of a node that exists. */
     WRITE(Balance.ADDS),
-    /** Deletes the node with its span. */
+    /** Deletes the node with its range. */
     DELETE(Balance.FREES),
     /** Takes the node's lock for the call's session. */
     LOCK(Balance.ADDS),
@@ -22,7 +22,7 @@ public enum Action {
     UNLOCK(Balance.FREES),
     /** Ends the holds of all sessions, and the lock-delays. */
     UNLOCK_ALL(Balance.FREES),
-    /** Sets the ACLs of the node and its span, and can make the directories above permanent. With a span it adds data. */
+    /** Sets the ACLs of the node and its range, and can make the directories above permanent. With a range it adds data. */
     SET_ACL(Balance.NEITHER),
     /** Changes the rules for ACLs, or makes them strict. */
     CHANGE_RULES(Balance.NEITHER),

@@ -189,12 +189,12 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
     }
 
     private static Operation recursiveIf(boolean isRecursive, Operation it) {
-        return isRecursive ? it.on(Scope.TREE).over(Span.below(it.node())) : it;
+        return isRecursive ? it.on(Scope.TREE).over(NameRange.below(it.node())) : it;
     }
 
     private static Operation setRule(Operation it, NamedAcls rule) {
-        return it.on(NODE, Span.homeOf(rule.name()))
-                .over(Span.ofRule(rule.name()))
+        return it.on(NODE, NameRange.homeOf(rule.name()))
+                .over(NameRange.ofRule(rule.name()))
                 .may(CHANGE_RULES)
                 .may(Action.SET_ACL)
                 .may(CREATE)

@@ -53,7 +53,7 @@ public final class Operation {
     private Scope scope = Scope.NONE;
     private @Nullable Name name;
     private @Nullable Name otherName;
-    private @Nullable Span span;
+    private @Nullable NameRange range;
     private List<Right> rights = List.of();
 
     /** A bit for each action. Each request is described several times on its way, so this allocates nothing more. */
@@ -93,8 +93,8 @@ public final class Operation {
         return this;
     }
 
-    Operation over(@Nullable Span names) {
-        span = names;
+    Operation over(@Nullable NameRange names) {
+        range = names;
         return this;
     }
 
@@ -197,11 +197,11 @@ public final class Operation {
     }
 
     /** The names that a recursive write reaches, or null. */
-    public @Nullable Span span() {
-        return span;
+    public @Nullable NameRange range() {
+        return range;
     }
 
-    /** The rights that the caller needs to the node and to the span, in the order in which they are checked. */
+    /** The rights that the caller needs to the node and to the range, in the order in which they are checked. */
     public List<Right> rights() {
         return rights;
     }
@@ -236,7 +236,7 @@ public final class Operation {
 
     /** Whether the state can grow by more than an outcome and events. */
     public boolean addsData() {
-        return any(Action.Balance.ADDS) || (span != null && does(Action.SET_ACL));
+        return any(Action.Balance.ADDS) || (range != null && does(Action.SET_ACL));
     }
 
     /** Whether the operation releases, deletes or closes something, and does nothing else. */

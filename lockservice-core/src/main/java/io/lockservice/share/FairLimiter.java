@@ -159,7 +159,7 @@ public final class FairLimiter {
     }
 
     private static final class Pool {
-        /** Never has a tenant with nothing. */
+        /** How much of the pool each tenant uses. A tenant that uses nothing has no entry. */
         private final Map<Tenant, Long> byTenant = new HashMap<>();
 
         private long limit;

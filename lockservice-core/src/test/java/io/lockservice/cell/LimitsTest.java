@@ -29,7 +29,7 @@ final class LimitsTest {
     private static final Set<String> FORMATS = Set.of("CommandCodec", "StateRecords");
 
     /** No command depends on these. */
-    private static final Set<String> ESTIMATES = Set.of("Forecast", "Heap", "ReadBytes", "StatusChanges");
+    private static final Set<String> ESTIMATES = Set.of("WriteCostEstimator", "ObjectSizes", "ReadBytes", "StatusChanges");
 
     @Test
     void limitsThatReplicasMustShareAreThoseOfVersion1() throws ReflectiveOperationException {
@@ -80,7 +80,7 @@ final class LimitsTest {
         known.put("SessionContents.MOST_BYTES_PER_CHAR", 6L);
         known.putAll(Map.of("Node.DRAIN_ROOM_BYTES", 1_000L, "Node.MARK_BYTES", 150L));
         known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "PendingTrees.TREE_BYTES", 8_000L));
-        known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "Undelivered.DELIVERY_BYTES", 300L));
+        known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "PendingDeliveries.DELIVERY_BYTES", 300L));
         known.putAll(Map.of("PendingChanges.MOST_EXAMINED", 100L, "CallConflicts.MOST_OF_A_SESSION", 1_000L));
         known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
         known.putAll(Map.of("HistoryReads.MOST_OFFERED", 10L, "ProtectedDeletions.ENTRY_BYTES", 40L));

@@ -19,7 +19,7 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
-import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.event.PendingDeliveries;
 import io.lockservice.cell.history.ClockDoubts;
 import io.lockservice.cell.history.DeletionChunks;
 import io.lockservice.cell.history.HistoryRules;
@@ -146,7 +146,7 @@ final class MeasuredHeapTest {
             cell.watch(cell.session(0), n, "file-" + n, List.of(Event.Type.values()));
         }),
         CROWDED_LOCK(Namespace.class, (cell, n) -> cell.acquire(cell.session(n), "lock", LockMode.SHARED, 0)),
-        UNDELIVERED(Undelivered.class, (cell, n) -> {
+        UNDELIVERED(PendingDeliveries.class, (cell, n) -> {
             if (n < 20) {
                 cell.watch(cell.session(n), n, "", List.of(Event.Type.SESSION_EXPIRED));
                 cell.apply(new Command.Continue(1, 0));

@@ -16,7 +16,7 @@ import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.state.PendingTrees;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -150,12 +150,12 @@ final class RandomConflictsTest {
     }
 
     private static boolean isQuiet(Name top, State state) {
-        Span span = Span.below(top);
-        return state.trees().all().stream().noneMatch(tree -> tree.span().overlaps(span))
-                && !span.coversAny(state.namespace().grantable())
+        NameRange range = NameRange.below(top);
+        return state.trees().all().stream().noneMatch(tree -> tree.range().overlaps(range))
+                && !range.coversAny(state.namespace().grantable())
                 && state.sessions().ended().all().stream()
-                        .noneMatch(ended -> ended.left().hasAnyIn(span)
-                                || span.coversAny(
+                        .noneMatch(ended -> ended.left().hasAnyIn(range)
+                                || range.coversAny(
                                         state.handles().namesOf(ended.session().id())));
     }
 
@@ -167,7 +167,7 @@ final class RandomConflictsTest {
         Set<Name> above = new TreeSet<>();
         for (PendingTrees.Tree tree : machine.state().trees().all()) {
             boolean isDeletion = tree.command().call().request() instanceof Request.DeleteNode;
-            for (Name at = tree.span().top().parent(); isDeletion && at != null; at = at.parent()) {
+            for (Name at = tree.range().top().parent(); isDeletion && at != null; at = at.parent()) {
                 above.add(at);
             }
         }

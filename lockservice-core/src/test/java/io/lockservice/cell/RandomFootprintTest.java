@@ -114,7 +114,7 @@ final class RandomFootprintTest {
 
         void run() {
             Contents before = Contents.of(machine.state());
-            long foreseenBytes = machine.forecast().addedBytes(footprint);
+            long foreseenBytes = machine.costEstimator().addedBytes(footprint);
             boolean lacksRight = lacksRight();
             long revision = machine.revision();
             History history = machine.state().history();
@@ -230,9 +230,9 @@ final class RandomFootprintTest {
         }
 
         private boolean reaches(Name name, Operation operation) {
-            return operation.span() == null
+            return operation.range() == null
                     ? operation.node().equals(name)
-                    : operation.span().covers(name);
+                    : operation.range().covers(name);
         }
 
         private void compareRest(Contents before, Contents after) {

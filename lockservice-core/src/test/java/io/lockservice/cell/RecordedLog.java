@@ -90,7 +90,7 @@ record RecordedLog(List<Step> steps) {
                 && !state.namespace().grantable().isEmpty()) {
             kinds.add("grants");
         }
-        if (!state.undelivered().isEmpty()) {
+        if (!state.pendingDeliveries().isEmpty()) {
             kinds.add("deliveries");
         }
         return kinds;

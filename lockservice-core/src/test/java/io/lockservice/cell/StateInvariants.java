@@ -11,9 +11,9 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.HistoryRules;
 import io.lockservice.cell.history.PastVersion;
-import io.lockservice.cell.history.Version;
+import io.lockservice.cell.history.NodeVersion;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
@@ -135,10 +135,10 @@ final class StateInvariants {
             }
         }
         for (Session session : state.sessions().all()) {
-            Belongings has = state.sessions().of(session.id());
-            assertEquals(held.getOrDefault(session.id(), Set.of()), has.held());
-            assertEquals(waiting.getOrDefault(session.id(), Set.of()), has.waiting());
-            assertEquals(ephemerals.getOrDefault(session.id(), Set.of()), has.ephemerals());
+            SessionResources resources = state.sessions().of(session.id());
+            assertEquals(held.getOrDefault(session.id(), Set.of()), resources.held());
+            assertEquals(waiting.getOrDefault(session.id(), Set.of()), resources.waiting());
+            assertEquals(ephemerals.getOrDefault(session.id(), Set.of()), resources.ephemerals());
         }
         assertEquals(
                 locks, state.namespace().locksInUse(TestCell.name(""), null).toList());
@@ -167,7 +167,7 @@ final class StateInvariants {
         long heapBytes = 0;
         long contentBytes = 0;
         for (PastVersion past : history.versions().byAge().values()) {
-            Version next = history.after(past);
+            NodeVersion next = history.after(past);
             assertEquals(history.until(past), next.since(), past::toString);
             assertFalse(past.version().isSameAs(next), past::toString);
             assertTrue(

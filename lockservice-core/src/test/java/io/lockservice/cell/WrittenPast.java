@@ -115,7 +115,7 @@ public final class WrittenPast {
         existing.forEach((name, all) -> {
             if (hasNotes
                     && machine.state().trees().all().stream()
-                            .anyMatch(tree -> tree.deletes() && tree.span().covers(name))) {
+                            .anyMatch(tree -> tree.deletes() && tree.range().covers(name))) {
                 Written last = versionsOf(name).get(versionsOf(name).size() - 1);
                 last.goingSinceMs = Math.min(last.goingSinceMs, now.timeMs());
                 going.add(last);

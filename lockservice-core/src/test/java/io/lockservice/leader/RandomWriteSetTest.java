@@ -15,7 +15,7 @@ import io.lockservice.leader.cache.CacheEntries;
 import io.lockservice.leader.cache.WriteSet;
 import io.lockservice.leader.cache.WriteSet.Part;
 import io.lockservice.request.Footprint;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -104,7 +104,7 @@ final class RandomWriteSetTest {
             parts.addAll(touched.parts());
             for (WriteSet.Search search : touched.searches()) {
                 existing.stream()
-                        .filter(part -> Span.below(search.top()).covers(part.name())
+                        .filter(part -> NameRange.below(search.top()).covers(part.name())
                                 && search.mayChange().test(part.name()))
                         .forEach(parts::add);
             }

@@ -139,12 +139,12 @@ class LearnerTest {
 
     @Test
     void chunksThatOvertookOthersAreKeptUpToALimit() {
-        for (long slot = EarlyChunks.KEPT + 5; slot > 1; slot--) {
+        for (long slot = OutOfOrderChunks.KEPT + 5; slot > 1; slot--) {
             learn(slot);
         }
         assertEquals(0, log.chosenSlot());
         learn(1);
-        assertEquals(EarlyChunks.KEPT, log.chosenSlot());
+        assertEquals(OutOfOrderChunks.KEPT, log.chosenSlot());
     }
 
     private void learn(long slot) {

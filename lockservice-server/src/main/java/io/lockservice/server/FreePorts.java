@@ -52,7 +52,8 @@ public final class FreePorts {
     static synchronized boolean claim(int port) {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try {
-            // The mark comes first. Otherwise the checks could hold a port at the moment at which its replica starts.
+            // Reserve the port by binding the next one, and only then test it. Otherwise the test could occupy a port
+            // just when the replica of another process wants to bind it.
             DatagramSocket mark = new DatagramSocket(port + 1, loopback);
             try {
                 new ServerSocket(port, 1, loopback).close();

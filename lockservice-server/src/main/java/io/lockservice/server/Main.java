@@ -98,7 +98,7 @@ public final class Main {
             found.lines().forEach(out::println);
             return found.isSound() ? ExitStatus.DONE : ExitStatus.FAILED;
         } catch (IOException | RuntimeException failed) {
-            System.err.println("cannot verify: " + Ending.reason(failed));
+            System.err.println("cannot verify: " + ExitReport.reason(failed));
             return ExitStatus.FAILED;
         }
     }
@@ -110,7 +110,7 @@ public final class Main {
                     + ".");
             return ExitStatus.DONE;
         } catch (IOException | RuntimeException refused) {
-            System.err.println("cannot put back: " + Ending.reason(refused));
+            System.err.println("cannot put back: " + ExitReport.reason(refused));
             return ExitStatus.FAILED;
         }
     }
@@ -131,7 +131,7 @@ public final class Main {
             }
             return ExitStatus.DONE;
         } catch (IOException | RuntimeException | OutOfMemoryError refused) {
-            System.err.println(ControlCharacters.escaped("cannot back up: " + Ending.reason(refused)));
+            System.err.println(ControlCharacters.escaped("cannot back up: " + ExitReport.reason(refused)));
             return ExitStatus.FAILED;
         }
     }
@@ -145,7 +145,7 @@ public final class Main {
                     .forEach(out::println);
             return ExitStatus.DONE;
         } catch (IOException | RuntimeException | OutOfMemoryError refused) {
-            System.err.println("cannot restore: " + Ending.reason(refused));
+            System.err.println("cannot restore: " + ExitReport.reason(refused));
             return ExitStatus.FAILED;
         }
     }
@@ -185,23 +185,23 @@ public final class Main {
 
     /** Prints why the server cannot start, and exits. */
     private static IllegalStateException refuse(Throwable cause) {
-        Ending ending = Ending.ofStart(cause);
-        print(ending, cause);
-        exit(ending.status());
+        ExitReport report = ExitReport.ofStart(cause);
+        print(report, cause);
+        exit(report.status());
         return new IllegalStateException(cause);
     }
 
     /** Ends the process at once when a replica had to stop. */
     private static void halt(Throwable cause) {
-        Ending ending = Ending.ofStop(cause);
-        print(ending, cause);
-        Runtime.getRuntime().halt(ending.status().code());
+        ExitReport report = ExitReport.ofStop(cause);
+        print(report, cause);
+        Runtime.getRuntime().halt(report.status().code());
     }
 
-    private static void print(Ending ending, Throwable cause) {
-        System.err.println(ControlCharacters.escaped(ending.line()));
-        if (ending.needsTrace()) {
-            ControlCharacters.escaped(Ending.thrownBy(cause)).printStackTrace(System.err);
+    private static void print(ExitReport report, Throwable cause) {
+        System.err.println(ControlCharacters.escaped(report.line()));
+        if (report.needsTrace()) {
+            ControlCharacters.escaped(ExitReport.thrownBy(cause)).printStackTrace(System.err);
         }
     }
 

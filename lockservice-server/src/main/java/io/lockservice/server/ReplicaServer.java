@@ -17,7 +17,7 @@ import io.lockservice.server.http.HttpApi;
 import io.lockservice.server.http.HttpSettings;
 import io.lockservice.server.recovery.MajorityStateFetch;
 import io.lockservice.server.recovery.Recovery;
-import io.lockservice.server.recovery.SetAside;
+import io.lockservice.server.recovery.Quarantine;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.registry.StatusLog;
 import io.lockservice.server.security.Authenticator;
@@ -60,7 +60,7 @@ public final class ReplicaServer {
     /** How long to wait after handing over leadership, so that the new leader can answer open calls. */
     private static final long DRAIN_MS = 400;
 
-    /** How often a stop waits that long again for its checkpoint. The replica serves meanwhile. */
+    /** How many more times a stopping replica waits {@link #DRAIN_MS} for its last checkpoint. The replica serves meanwhile. */
     private static final int WAITS_FOR_CHECKPOINT = 5;
 
     private static final long LOOK_FOR_VOTE_MS = 500;
@@ -164,8 +164,8 @@ public final class ReplicaServer {
             DataDirectory directory,
             Consumer<Throwable> onFailure)
             throws Exception {
-        try (Undo undo = new Undo()) {
-            undo.later(directory::close);
+        try (CloseOnFailure cleanup = new CloseOnFailure()) {
+            cleanup.add(directory::close);
             CellConfig.Member member = Exposure.limit(listed, configured, directory.wasOpenByDefault());
             CellConfig config = listed.with(directory.members()).with(member);
             LoginRules logins = new LoginRules(config.zooKeeperLogins(), member);
@@ -173,14 +173,14 @@ public final class ReplicaServer {
             CellId cellId = StoredCellId.read(directory.path());
             new MajorityStateFetch(config, directory)
                     .takeOverIfNeeded(new TemporaryReplica(config, member, cellId, directory.incarnation()));
-            ReplicaBus bus = Waiting.on(ReplicaBus.open(
+            ReplicaBus bus = BlockingFutures.on(ReplicaBus.open(
                     config, member.id(), new Incarnation(directory.incarnation(), directory.dataIncarnation())));
-            undo.later(() -> Waiting.briefly(bus.close()));
-            RememberingLink peers = new RememberingLink(bus, directory);
+            cleanup.add(() -> BlockingFutures.briefly(bus.close()));
+            MemberSavingPeerLink peers = new MemberSavingPeerLink(bus, directory);
             ReplicaParts parts = ReplicaParts.recover(config, member, joins, directory, cellId, bus, peers, onFailure);
-            undo.later(parts::closeStorage);
+            cleanup.add(parts::closeStorage);
             peers.remember(parts.driver().configuration());
-            undo.later(() -> stopDriver(parts, bus));
+            cleanup.add(() -> stopDriver(parts, bus));
             Admission admission = new Admission(
                     parts.driver(),
                     callers.withoutRevoked(bus.tls()),
@@ -190,10 +190,10 @@ public final class ReplicaServer {
                     System::nanoTime);
             HealthChecks checks = new HealthChecks(
                     parts.driver(), config.checkNetworks(), admission.checkConnections(), bus::sendSoon);
-            undo.later(() -> Waiting.briefly(checks.close()));
-            Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
+            cleanup.add(() -> BlockingFutures.briefly(checks.close()));
+            BlockingFutures.onLoop(bus.context(), () -> run(parts, bus, checks));
             HttpSettings http = httpSettings(config, member, parts, bus.tls(), directory);
-            Servers servers = Waiting.onLoop(
+            Servers servers = BlockingFutures.onLoop(
                     bus.context(),
                     () -> openServers(config, member, parts, bus, http, admission, checks)
                             .compose(others -> member.zookeeper() == 0
@@ -203,7 +203,7 @@ public final class ReplicaServer {
             if (DataFile.REJOINING.isIn(directory.path())) {
                 noticeVote(member.id(), directory, bus, parts.driver());
             }
-            undo.nothing();
+            cleanup.keepOpen();
             boolean isLimited = !member.listen().equals(configured.listen());
             return new ReplicaServer(
                     member.id(), isLimited ? member.listen() : member.host(), directory, bus, parts, servers, callers);
@@ -216,7 +216,7 @@ public final class ReplicaServer {
             if (driver.configuration().isVoter(self, directory.dataIncarnation())) {
                 bus.vertx().cancelTimer(timer);
                 Callable<Void> note = () -> {
-                    SetAside.votesAgain(directory.path());
+                    Quarantine.votesAgain(directory.path());
                     return null;
                 };
                 bus.vertx()
@@ -231,7 +231,7 @@ public final class ReplicaServer {
     }
 
     private static void stopDriver(ReplicaParts parts, ReplicaBus bus) throws Exception {
-        Waiting.onLoop(bus.context(), () -> {
+        BlockingFutures.onLoop(bus.context(), () -> {
             parts.driver().stop();
             return Future.succeededFuture();
         });

@@ -86,20 +86,20 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, CellId cell
 
     @Override
     public RestoredCheckpoint fetch(DataDirectory data, long slot) throws Exception {
-        try (Undo undo = new Undo()) {
-            ReplicaBus bus = Waiting.on(
+        try (CloseOnFailure cleanup = new CloseOnFailure()) {
+            ReplicaBus bus = BlockingFutures.on(
                     ReplicaBus.open(config, member.id(), new Incarnation(incarnation, data.dataIncarnation())));
-            undo.later(() -> Waiting.briefly(bus.close()));
+            cleanup.add(() -> BlockingFutures.briefly(bus.close()));
             CompletableFuture<Throwable> failure = new CompletableFuture<>();
             ReplicaParts parts =
                     ReplicaParts.recover(config, member, true, data, cellId, bus, new Asking(bus), failure::complete);
-            undo.later(parts::closeStorage);
-            undo.later(() -> Waiting.onLoop(bus.context(), () -> {
+            cleanup.add(parts::closeStorage);
+            cleanup.add(() -> BlockingFutures.onLoop(bus.context(), () -> {
                 parts.driver().halt();
                 return Future.succeededFuture();
             }));
             Answers answers = new Answers();
-            Waiting.onLoop(bus.context(), () -> {
+            BlockingFutures.onLoop(bus.context(), () -> {
                 bus.receiver(parts.driver()::judge, (from, sender, version, messages) -> {
                     messages.forEach(answers::heard);
                     parts.driver().received(from, sender, version, messages);
@@ -128,7 +128,7 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, CellId cell
                     taken.complete(stored);
                 }
             });
-            Path file = Waiting.on(taken.future()).file();
+            Path file = BlockingFutures.on(taken.future()).file();
             return BackupFile.read(file, config.cell(), config.settings().getInt(FILES_MAX_CONTENT_BYTES));
         }
     }

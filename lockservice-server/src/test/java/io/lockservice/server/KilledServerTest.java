@@ -75,14 +75,14 @@ final class KilledServerTest {
 
     private static List<Remains.Copy> steps(LocalReplicas cell, BooleanSupplier isDone) throws Exception {
         Remains remains = new Remains(cell.data(1));
-        ReplicaServer server = Waiting.on(ReplicaServer.start(cell.config(), 1, remains.observed(), failure -> {}));
+        ReplicaServer server = BlockingFutures.on(ReplicaServer.start(cell.config(), 1, remains.observed(), failure -> {}));
         try {
             LocalReplicas.await("the start is over", isDone);
             List<Remains.Copy> steps = remains.end();
             assertFalse(steps.isEmpty());
             return steps;
         } finally {
-            Waiting.on(server.kill());
+            BlockingFutures.on(server.kill());
         }
     }
 
@@ -93,6 +93,6 @@ final class KilledServerTest {
     }
 
     private static void kill(LocalReplicas cell) throws Exception {
-        Waiting.on(cell.replica(1).kill());
+        BlockingFutures.on(cell.replica(1).kill());
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Needs;
-import io.lockservice.server.recovery.SetAside;
+import io.lockservice.server.recovery.Quarantine;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.files.Volume;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class WrittenFilesTest {
             cell.start(1);
             assertEquals(200, cell.send(1, "GET", "/v1/cell/checkpoint", "").statusCode());
             cell.stop(1);
-            SetAside.distrust(cell.data(1), "a test");
+            Quarantine.distrust(cell.data(1), "a test");
             cell.start(1);
             cell.stop(1);
             for (String name : Volume.names(cell.data(1))) {

@@ -62,7 +62,7 @@ public final class AtomicRegister {
 
     /** Returns the register stored in the file {@code name}. The first write creates the file and its directories. */
     public static AtomicRegister of(LockServiceClient client, String name) {
-        return new AtomicRegister(client, Checked.nodeName("a register", name), null, Settling.DEFAULT);
+        return new AtomicRegister(client, Checked.nodeName("a register", name), null, RetriedWrite.DEFAULT);
     }
 
     /**
@@ -160,7 +160,7 @@ public final class AtomicRegister {
                 return Future.failedFuture(
                         new LockServiceException("lock-lost", fence.name() + " is not held, so nothing was written"));
             }
-            return Settling.write(client, condition.apply(fenced), settling).map(stat -> value(content, stat));
+            return RetriedWrite.write(client, condition.apply(fenced), settling).map(stat -> value(content, stat));
         });
     }
 

@@ -66,7 +66,7 @@ public final class DistributedBarrier {
                                 throw owned();
                             }
                         },
-                        Settling.DEFAULT))
+                        RetriedWrite.DEFAULT))
                 .map(outcome -> outcome == SharedEphemeralFile.Outcome.CREATED);
     }
 
@@ -74,7 +74,7 @@ public final class DistributedBarrier {
     public Future<Void> remove() {
         // A delayed duplicate of the request could open a barrier that was closed in the meantime.
         return client.loop()
-                .call(() -> Settling.write(client, NodeApi.deleteNode(name, false), Settling.DEFAULT)
+                .call(() -> RetriedWrite.write(client, NodeApi.deleteNode(name, false), RetriedWrite.DEFAULT)
                         .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null)));
     }
 
@@ -139,7 +139,7 @@ public final class DistributedBarrier {
      * barrier that was opened in the meantime.
      */
     private Future<Optional<Stat>> write(ApiCall<Stat> conditional) {
-        return Settling.write(client, conditional, Settling.DEFAULT)
+        return RetriedWrite.write(client, conditional, RetriedWrite.DEFAULT)
                 .map(Optional::of)
                 .recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, Optional.empty()));
     }

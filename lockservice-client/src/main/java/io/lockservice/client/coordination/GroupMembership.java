@@ -57,7 +57,7 @@ public final class GroupMembership {
         return session.client()
                 .loop()
                 .call(() -> GroupDirectories.createIn(
-                                session, directory, () -> Settling.write(session, creation, Operation.REPEATABLE))
+                                session, directory, () -> RetriedWrite.write(session, creation, Operation.REPEATABLE))
                         .map(made -> new Membership(session, file(id), made.instance()).watched())
                         .recover(failure -> Future.failedFuture(
                                 Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH) ? exists(id) : failure)));

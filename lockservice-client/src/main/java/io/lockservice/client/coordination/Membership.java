@@ -101,7 +101,7 @@ public final class Membership {
             }
             ApiCall<Stat> write = NodeApi.writeFile(name, data.getBytes(), false, false)
                     .ifVersion(found.get().stat());
-            return Settling.write(session, write, Operation.REPEATABLE)
+            return RetriedWrite.write(session, write, Operation.REPEATABLE)
                     .<Void>mapEmpty()
                     .recover(failure -> Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)
                             ? write(data)

@@ -56,7 +56,7 @@ final class SharedEphemeralFile {
         Transaction creation = Transaction.when(Guard.absent(name))
                 .then(creation(name, content))
                 .otherwise(read);
-        return Settling.write(session, creation.call(), settling).compose(result -> {
+        return RetriedWrite.write(session, creation.call(), settling).compose(result -> {
             if (result.succeeded()) {
                 return Future.succeededFuture(Outcome.CREATED);
             }
@@ -67,7 +67,7 @@ final class SharedEphemeralFile {
             }
             Transaction joining =
                     Transaction.when(Guard.instance(name, found.instance())).then(hold(name));
-            return Settling.write(session, joining.call(), settling)
+            return RetriedWrite.write(session, joining.call(), settling)
                     .compose(joined -> joined.succeeded()
                             ? Future.succeededFuture(Outcome.JOINED)
                             : keep(session, name, content, check, settling));

@@ -98,14 +98,14 @@ final class CellBlueprint {
     }
 
     /** Starts the cell. Retries with other ports if another process has taken one in the meantime. */
-    ReplicaProcesses start() {
+    InProcessReplicas start() {
         @Nullable Throwable failed = null;
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             TemporaryDirectory data = TemporaryDirectory.temporary();
             try {
                 CellConfig plain = config();
                 Path certificates = data.directory().resolve("certs");
-                return ReplicaProcesses.start(
+                return InProcessReplicas.start(
                         secured ? Libraries.CERTIFICATES.start(() -> Identities.secure(plain, certificates)) : plain,
                         data);
             } catch (IllegalStateException | LinkageError e) {

@@ -43,13 +43,13 @@ public final class LockServiceCell implements AutoCloseable {
     private static final long LOOK_AGAIN_MS = 20;
     private static final long MAX_GOODBYE_MS = 2_000;
 
-    private final ReplicaProcesses replicas;
+    private final InProcessReplicas replicas;
     private final CellClients clients;
 
     /** Whether a replica has had a fault, or the leader has changed, since the last {@link CellCheck}. */
     private boolean isDisturbed;
 
-    private LockServiceCell(ReplicaProcesses replicas) {
+    private LockServiceCell(InProcessReplicas replicas) {
         this.replicas = replicas;
         this.clients = new CellClients(replicas.config());
     }
@@ -128,7 +128,7 @@ public final class LockServiceCell implements AutoCloseable {
 
         /** Starts the cell. Returns when it has a leader. */
         public LockServiceCell start() {
-            ReplicaProcesses started = blueprint.start();
+            InProcessReplicas started = blueprint.start();
             try {
                 started.leader();
                 return new LockServiceCell(started);

@@ -51,7 +51,7 @@ final class OldContents {
         int index = wanted.next();
         WatchEvent event = events.get(index);
         feed.read(NodeApi.getNode(event.name(), true)).future().onComplete((node, failure) -> {
-            if (node != null && Draft.isSameVersion(node.stat(), Objects.requireNonNull(event.stat()))) {
+            if (node != null && PendingTreeState.isSameVersion(node.stat(), Objects.requireNonNull(event.stat()))) {
                 events.set(index, event.with(node.content()));
             }
             if (failure == null || Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)) {

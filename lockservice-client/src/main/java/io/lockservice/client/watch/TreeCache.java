@@ -61,7 +61,7 @@ public final class TreeCache implements AutoCloseable {
     private volatile long revision = -1;
 
     /** Null while the tree has to be loaded. */
-    private @Nullable Draft draft;
+    private @Nullable PendingTreeState pendingState;
 
     private long reloadNanos;
     private boolean isOtherCell;
@@ -140,7 +140,7 @@ public final class TreeCache implements AutoCloseable {
             throw new IllegalArgumentException(
                     "'" + name + "' is not a full name; names in this copy begin with " + root);
         }
-        return Draft.spelledLike(root, name);
+        return PendingTreeState.spelledLike(root, name);
     }
 
     /** All nodes at one revision, with the root, by their full names. Takes time in proportion to their number. */
@@ -169,7 +169,7 @@ public final class TreeCache implements AutoCloseable {
     private Future<Void> take(Feed.Batch batch) {
         Gap gap = batch.gap();
         isOtherCell |= gap != null && gap.isOtherCell() && revision >= 0;
-        Draft next = draft;
+        PendingTreeState next = pendingState;
         if (next == null || gap != null || !batch.events().stream().allMatch(next::apply)) {
             return load();
         }
@@ -185,14 +185,14 @@ public final class TreeCache implements AutoCloseable {
         return publish(next, batch.revision()).compose(told -> isDue ? load() : Future.succeededFuture());
     }
 
-    private Future<Void> publish(Draft next, long at) {
+    private Future<Void> publish(PendingTreeState next, long at) {
         TreeUpdate update;
         synchronized (nodes) {
             update =
                     new TreeUpdate(isOtherCell ? at : Math.max(revision, at), next.commit(), revision < 0, isOtherCell);
             revision = update.revision();
         }
-        draft = new Draft(root, nodes, false);
+        pendingState = new PendingTreeState(root, nodes, false);
         isOtherCell = false;
         boolean isNews =
                 update.isFirst() || update.isOtherCell() || !update.changes().isEmpty();
@@ -205,8 +205,8 @@ public final class TreeCache implements AutoCloseable {
 
     /** The next batch completes the load. It also shows that the pages came from the cell whose events the feed has. */
     private Future<Void> load() {
-        draft = null;
-        Draft loading = new Draft(root, nodes, true);
+        pendingState = null;
+        PendingTreeState loading = new PendingTreeState(root, nodes, true);
         return feed.read(NodeApi.getNode(root, true).raw())
                 .future()
                 .compose(top -> {
@@ -222,7 +222,7 @@ public final class TreeCache implements AutoCloseable {
                     return Future.succeededFuture();
                 })
                 .map(loaded -> {
-                    draft = loading;
+                    pendingState = loading;
                     long reloadMs = Math.max(RELOAD_MS, loading.loadedBytes() / RELOAD_BYTES_PER_MS);
                     reloadNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);
                     feed.hurry();
@@ -230,7 +230,7 @@ public final class TreeCache implements AutoCloseable {
                 });
     }
 
-    private Future<Void> loadDescendants(Draft into) {
+    private Future<Void> loadDescendants(PendingTreeState into) {
         return Pages.each(
                         feed::read,
                         NodeApi.listDescendants(root, true, "").raw(),

@@ -61,7 +61,7 @@ public final class WatchEvent {
 
     /** {@link #name}, but with the cell's name as the watch was given it, such as {@code local}. A {@link TreeCache} has these names. */
     public String nameAsWatched() {
-        return name().isEmpty() ? "" : Draft.spelledLike(watched, name());
+        return name().isEmpty() ? "" : PendingTreeState.spelledLike(watched, name());
     }
 
     /** The node as it was at the end of this revision. If it was gone by then: null, or the last stat of a node with a ledger. */

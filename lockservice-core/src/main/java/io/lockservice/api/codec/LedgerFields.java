@@ -32,7 +32,7 @@ public final class LedgerFields {
         return new Ledger(in.number(), in.number(), in.number(), in.number(), in.number(), in.bool(), attributes(in));
     }
 
-    /** Most nodes have none, and share the empty map. */
+    /** Decodes the attributes of a node. All nodes without attributes share one empty map, which saves heap. */
     private static Map<String, String> attributes(WireReader in) {
         Map<String, String> all = Fields.map(in);
         return all.isEmpty() ? Map.of() : all;

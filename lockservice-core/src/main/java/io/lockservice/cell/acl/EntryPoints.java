@@ -3,7 +3,7 @@ package io.lockservice.cell.acl;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.cell.state.State;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ public record EntryPoints(State state, Rights rights) {
                 .map(NamedAcls::name)
                 .filter(rule -> isBehindClosedDirectory(rule, principal))
                 // The many nodes of one prefix must not crowd out a team's directory.
-                .sorted(Comparator.comparing(Span::isPrefix))
+                .sorted(Comparator.comparing(NameRange::isPrefix))
                 .flatMap(this::nodesOf)
                 .limit(MOST);
         return Stream.concat(Stream.of(state.namespace().root()), ruled)
@@ -38,11 +38,11 @@ public record EntryPoints(State state, Rights rights) {
     }
 
     private Stream<Name> nodesOf(Name rule) {
-        if (!Span.isPrefix(rule)) {
+        if (!NameRange.isPrefix(rule)) {
             return Stream.of(rule);
         }
-        Name directory = Span.homeOf(rule);
-        String start = rule.leaf().substring(0, rule.leaf().length() - Span.ANY_END.length());
+        Name directory = NameRange.homeOf(rule);
+        String start = rule.leaf().substring(0, rule.leaf().length() - NameRange.ANY_END.length());
         Stream<Name> longer = Stream.iterate(
                         state.namespace().children(directory, start, 1),
                         next -> !next.isEmpty() && next.get(0).name().leaf().startsWith(start),

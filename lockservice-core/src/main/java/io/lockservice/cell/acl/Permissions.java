@@ -13,7 +13,7 @@ import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
 import io.lockservice.request.RequestKind;
 import io.lockservice.request.Right;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -78,7 +78,7 @@ public final class Permissions {
         Problem problem = null;
         // Another principal may have written the headers of a check since the handle was opened.
         if (call.handle() == null
-                || (operation.does(Action.DELETE) && operation.span() != null)
+                || (operation.does(Action.DELETE) && operation.range() != null)
                 || rights.isSecret(operation.node())) {
             problem = first(needed, right -> rights.denied(operation.node(), right, call.principal()));
         }
@@ -162,12 +162,12 @@ public final class Permissions {
 
     /** {@code TreeWrites} checks a large tree, unless the request is a part of a transaction. */
     private @Nullable Problem deniedBelow(Operation operation, ClientCall call) {
-        Span span = operation.span();
-        return span == null
+        NameRange range = operation.range();
+        return range == null
                         || (operation.request().equals(call.request())
-                                && state.pendingWork().isLarge(span))
+                                && state.pendingWork().isLarge(range))
                 ? null
-                : deniedBelow(operation, state.namespace().lastIn(span, null, Integer.MAX_VALUE), call);
+                : deniedBelow(operation, state.namespace().lastIn(range, null, Integer.MAX_VALUE), call);
     }
 
     /** Why the caller may not do a recursive operation to one of these nodes below its top; null if it may. */

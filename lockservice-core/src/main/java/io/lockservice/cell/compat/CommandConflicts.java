@@ -6,10 +6,10 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.cell.state.PendingTrees.Tree;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.EndedSessions.Ended;
 import io.lockservice.cell.table.Node;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.NavigableSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -41,17 +41,17 @@ public final class CommandConflicts {
     private boolean waitsForDeliveries(Request request) {
         boolean isNewWatcher = request instanceof Request.OpenHandle open
                 && !open.events().isEmpty()
-                && state.undelivered().isFor(open.name());
+                && state.pendingDeliveries().isFor(open.name());
         return isNewWatcher || new FanOutEstimator(state).hasManyWatchers(request);
     }
 
     private boolean holds(Request request) {
-        Span span = Span.of(request);
+        NameRange range = NameRange.of(request);
         if (request instanceof Request.Govern && state.trees().size() > 0) {
             // Rules and strict ACLs decide what the remaining chunks do.
             return true;
-        } else if (span != null) {
-            return isChanging(span.top()) || isChanging(span);
+        } else if (range != null) {
+            return isChanging(range.top()) || isChanging(range);
         } else if (request instanceof Request.GetStat get) {
             return isChanging(get.name()) || mayLoseOpenChild(get.name());
         } else if (request instanceof Request.OfNode of) {
@@ -87,17 +87,17 @@ public final class CommandConflicts {
                 || isKeptByEndedSession(name);
     }
 
-    private boolean isChanging(Span span) {
-        return spans().anyMatch(span::overlaps)
-                || span.coversAny(state.namespace().grantable())
-                || anyLeft(left -> left.hasAnyIn(span));
+    private boolean isChanging(NameRange range) {
+        return ranges().anyMatch(range::overlaps)
+                || range.coversAny(state.namespace().grantable())
+                || anyLeft(left -> left.hasAnyIn(range));
     }
 
-    private Stream<Span> spans() {
-        return state.trees().all().stream().map(Tree::span);
+    private Stream<NameRange> ranges() {
+        return state.trees().all().stream().map(Tree::range);
     }
 
-    private boolean anyLeft(Predicate<Belongings> test) {
+    private boolean anyLeft(Predicate<SessionResources> test) {
         return state.sessions().ended().all().stream().map(Ended::left).anyMatch(test);
     }
 
@@ -128,16 +128,16 @@ public final class CommandConflicts {
     /**
      * Whether a child of a directory may change with {@code left}. An ephemeral directory goes with its last child.
      */
-    private boolean changesBelow(Name directory, Belongings left) {
+    private boolean changesBelow(Name directory, SessionResources left) {
         for (NavigableSet<Name> all : left.all()) {
-            NavigableSet<Name> names = Span.below(directory).within(all);
+            NavigableSet<Name> names = NameRange.below(directory).within(all);
             Name name = names.isEmpty() ? null : names.first();
             for (int examined = 0; name != null; examined++) {
                 Name lasting = lastingDirectory(directory, name);
                 if (lasting == null || examined == MOST_EXAMINED) {
                     return true;
                 }
-                name = names.higher(Span.below(lasting).within(all).last());
+                name = names.higher(NameRange.below(lasting).within(all).last());
             }
         }
         return false;

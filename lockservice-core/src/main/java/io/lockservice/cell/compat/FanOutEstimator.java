@@ -12,7 +12,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Node;
 
@@ -94,9 +94,9 @@ public final class FanOutEstimator {
         if (!state.sessions().isAlive(session) || state.pendingWork().isLarge(session)) {
             return 0;
         }
-        Belongings has = state.sessions().of(session);
-        return has.held().stream().mapToLong(this::ofRelease).sum()
-                + has.ephemerals().stream()
+        SessionResources resources = state.sessions().of(session);
+        return resources.held().stream().mapToLong(this::ofRelease).sum()
+                + resources.ephemerals().stream()
                         .mapToLong(name -> watchers(name, NODE_DELETED))
                         .sum();
     }

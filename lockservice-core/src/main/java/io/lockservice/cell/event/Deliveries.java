@@ -3,8 +3,8 @@ package io.lockservice.cell.event;
 import io.lockservice.api.Name;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
-import io.lockservice.cell.event.Undelivered.Delivery;
-import io.lockservice.cell.event.Undelivered.Source;
+import io.lockservice.cell.event.PendingDeliveries.Delivery;
+import io.lockservice.cell.event.PendingDeliveries.Source;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Namespace;
@@ -23,20 +23,20 @@ public final class Deliveries {
     private final Namespace namespace;
     private final OpenHandles handles;
     private final LivingSessions sessions;
-    private final Undelivered undelivered;
+    private final PendingDeliveries pendingDeliveries;
     private final Inboxes inboxes;
 
-    /** Delivers to {@code inboxes}, by way of {@code undelivered}. */
+    /** Delivers to {@code inboxes}, by way of {@code pendingDeliveries}. */
     public Deliveries(
             Namespace namespace,
             OpenHandles handles,
             LivingSessions sessions,
-            Undelivered undelivered,
+            PendingDeliveries pendingDeliveries,
             Inboxes inboxes) {
         this.sessions = sessions;
         this.namespace = namespace;
         this.handles = handles;
-        this.undelivered = undelivered;
+        this.pendingDeliveries = pendingDeliveries;
         this.inboxes = inboxes;
     }
 
@@ -61,7 +61,7 @@ public final class Deliveries {
             boolean isAwaited = event.type() == Event.Type.LOCK_ACQUIRED && awaited.contains(event.token());
             if (isAwaited || !sources.isEmpty()) {
                 String grantee = isAwaited ? event.session() : null;
-                undelivered.add(new Delivery(new SessionEvent.Happened(event), List.copyOf(sources), grantee, ""));
+                pendingDeliveries.add(new Delivery(new SessionEvent.Happened(event), List.copyOf(sources), grantee, ""));
                 work += isAwaited ? 1 : 0;
             }
         }
@@ -85,13 +85,13 @@ public final class Deliveries {
 
     /** Queues a notice that must not overtake the earlier events of its session. That is one unit of work. */
     public void add(String session, SessionEvent.Notice notice) {
-        undelivered.add(new Delivery(notice, List.of(), session, ""));
+        pendingDeliveries.add(new Delivery(notice, List.of(), session, ""));
     }
 
     /** Goes on with the oldest deliveries, for up to {@code most} sessions. Adds those that have new events to {@code told}. */
     public void deliver(int most, Set<String> told) {
-        for (int left = most; left > 0 && !undelivered.isEmpty(); ) {
-            Delivery delivery = undelivered.first();
+        for (int left = most; left > 0 && !pendingDeliveries.isEmpty(); ) {
+            Delivery delivery = pendingDeliveries.first();
             NavigableMap<String, Boolean> next = next(delivery, left);
             String reached = delivery.reached();
             left -= next.isEmpty() ? 1 : 0;
@@ -104,9 +104,9 @@ public final class Deliveries {
                 }
             }
             if (next.isEmpty()) {
-                undelivered.removeFirst();
+                pendingDeliveries.removeFirst();
             } else {
-                undelivered.reached(reached);
+                pendingDeliveries.reached(reached);
             }
         }
     }

@@ -5,7 +5,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
@@ -126,7 +126,7 @@ public final class EventLog implements Table {
             count++;
             kept++;
             openSum += hash(event);
-            openBytes += Heap.of(event);
+            openBytes += ObjectSizes.of(event);
             openLongChars += longChars(event);
             if (count % BLOCK == 0 || openLongChars >= MOST_LONG_CHARS) {
                 addFull(EventBlock.of(open, openSum, scratch));

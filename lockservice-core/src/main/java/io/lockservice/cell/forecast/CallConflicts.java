@@ -10,7 +10,7 @@ import io.lockservice.cell.state.DedupTable;
 import io.lockservice.cell.state.PendingTrees;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Acl;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
@@ -19,7 +19,7 @@ import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
 import io.lockservice.request.Right;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -120,12 +120,12 @@ public final class CallConflicts {
                         || mayLoseAnyAclFile();
             case TREE ->
                 dependsOnNode(operation, isInTransaction)
-                        || changing.isIn(Span.below(operation.node()))
+                        || changing.isIn(NameRange.below(operation.node()))
                         || mayLoseAnyAclFile();
             case ACL_FILES -> dependsOnNode(operation, isInTransaction) || changing.isIn(changing.aclFiles());
             case HOLDERS -> dependsOnHolders(operation.node());
             case LOCKS ->
-                changing.isLockIn(Span.below(operation.node()))
+                changing.isLockIn(NameRange.below(operation.node()))
                         || changing.mayGo(operation.node())
                         || mayLoseAnyAclFile();
             case SESSION ->
@@ -174,16 +174,16 @@ public final class CallConflicts {
     }
 
     private boolean holdsReadOf(String session) {
-        Belongings has = state.sessions().of(session);
+        SessionResources resources = state.sessions().of(session);
         int size = state.handles().countOf(session)
-                + has.all().stream().mapToInt(Set::size).sum();
+                + resources.all().stream().mapToInt(Set::size).sum();
         return size > MOST_OF_A_SESSION
-                || has.waiting().stream().anyMatch(changing::isLockOf)
-                || has.all().stream().flatMap(names -> names.stream()).anyMatch(changing::mayGo)
+                || resources.waiting().stream().anyMatch(changing::isLockOf)
+                || resources.all().stream().flatMap(names -> names.stream()).anyMatch(changing::mayGo)
                 || state.trees().all().stream()
-                        .map(PendingTrees.Tree::span)
-                        .anyMatch(span -> has.hasAnyIn(span)
-                                || span.coversAny(state.handles().namesOf(session)))
+                        .map(PendingTrees.Tree::range)
+                        .anyMatch(range -> resources.hasAnyIn(range)
+                                || range.coversAny(state.handles().namesOf(session)))
                 || state.handles().namesOf(session).stream().anyMatch(this::mayGetOtherAcls);
     }
 

@@ -8,7 +8,7 @@ import io.lockservice.cell.table.EndedSessions.Ended;
 import io.lockservice.cell.table.Node;
 import io.lockservice.request.Action;
 import io.lockservice.request.Operation;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.NavigableSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -54,20 +54,20 @@ final class PendingChanges {
     }
 
     /** The directory of the ACLs with its files. */
-    Span aclFiles() {
-        return Span.below(state.namespace().root().child(NamedAcls.DIRECTORY));
+    NameRange aclFiles() {
+        return NameRange.below(state.namespace().root().child(NamedAcls.DIRECTORY));
     }
 
     /** Whether the node may be removed, lose its owner or become permanent. That includes a node that an unfinished deletion has already removed. */
     boolean mayGo(Name name) {
         Node node = state.namespace().find(name);
-        if (anyDeletion(span -> span.covers(name)) || hasEndedOwner(name)) {
+        if (anyDeletion(range -> range.covers(name)) || hasEndedOwner(name)) {
             return true;
         } else if (node == null || !node.ephemeral()) {
             return false;
         } else if (anyTree(
                 each -> each.does(Action.SET_ACL) && !each.does(Action.CHANGE_RULES),
-                span -> name.isAbove(span.top()))) {
+                range -> name.isAbove(range.top()))) {
             return true;
         }
         return isOwnerless(node)
@@ -99,12 +99,12 @@ final class PendingChanges {
 
     /** Whether a large deletion is below the node. */
     boolean isAboveDeletion(Name name) {
-        return anyDeletion(span -> name.isAbove(span.top()));
+        return anyDeletion(range -> name.isAbove(range.top()));
     }
 
     /** Whether the list of a directory's children, which has their stats, may change. */
     boolean isChildOf(Name directory) {
-        return isBelow(directory, 2) || anyTree(span -> changesChild(span.top(), directory));
+        return isBelow(directory, 2) || anyTree(range -> changesChild(range.top(), directory));
     }
 
     private boolean changesChild(Name top, Name directory) {
@@ -115,18 +115,18 @@ final class PendingChanges {
         return end < 0 || mayGo(new Name(top.path().substring(0, end)));
     }
 
-    /** Whether any node in the span may change. */
-    boolean isIn(Span span) {
-        return anyTree(span::overlaps) || isLeftIn(span);
+    /** Whether any node in the range may change. */
+    boolean isIn(NameRange range) {
+        return anyTree(range::overlaps) || isLeftIn(range);
     }
 
-    /** Whether any lock in the span may change. Most large trees have no locks, and lists of all locks are common. */
-    boolean isLockIn(Span span) {
-        return anyTree(tree -> span.overlaps(tree) && hasLockWith(tree)) || isLeftIn(span);
+    /** Whether any lock in the range may change. Most large trees have no locks, and lists of all locks are common. */
+    boolean isLockIn(NameRange range) {
+        return anyTree(tree -> range.overlaps(tree) && hasLockWith(tree)) || isLeftIn(range);
     }
 
     /** The directories above a tree may go with it. */
-    private boolean hasLockWith(Span tree) {
+    private boolean hasLockWith(NameRange tree) {
         for (Name at = tree.top().parent(); at != null; at = at.shallowParent()) {
             Node above = state.namespace().find(at);
             if (above != null && isOwnerless(above) && above.lock().isInUse()) {
@@ -136,21 +136,21 @@ final class PendingChanges {
         return state.namespace().hasLockIn(tree);
     }
 
-    /** Whether any node in the span may be removed. */
-    boolean mayGoIn(Span span) {
-        return anyDeletion(span::overlaps) || anyLeft((names, matters) -> anyOf(span.within(names), this::mayGo));
+    /** Whether any node in the range may be removed. */
+    boolean mayGoIn(NameRange range) {
+        return anyDeletion(range::overlaps) || anyLeft((names, matters) -> anyOf(range.within(names), this::mayGo));
     }
 
     /** Whether a node may change whose name is {@code first}, or comes after it and also begins with {@code start}. */
     boolean isFrom(Name first, String start) {
-        Span span = new Span(first, start);
-        return anyTree(tree -> span.covers(tree.top()) && tree.top().compareTo(first) >= 0)
-                || anyLeft((names, matters) -> anyOf(span.within(names).tailSet(first, true), matters));
+        NameRange range = new NameRange(first, start);
+        return anyTree(tree -> range.covers(tree.top()) && tree.top().compareTo(first) >= 0)
+                || anyLeft((names, matters) -> anyOf(range.within(names).tailSet(first, true), matters));
     }
 
-    private boolean isLeftIn(Span span) {
+    private boolean isLeftIn(NameRange range) {
         return anyLeft((names, matters) ->
-                (names.contains(span.top()) && matters.test(span.top())) || anyOf(span.within(names), matters));
+                (names.contains(range.top()) && matters.test(range.top())) || anyOf(range.within(names), matters));
     }
 
     private static boolean anyOf(NavigableSet<Name> names, Predicate<Name> test) {
@@ -169,7 +169,7 @@ final class PendingChanges {
      */
     private boolean isBelow(Name directory, int levels) {
         return anyLeft((all, matters) -> {
-            NavigableSet<Name> names = Span.below(directory).within(all);
+            NavigableSet<Name> names = NameRange.below(directory).within(all);
             Name name = names.isEmpty() ? null : names.first();
             for (int examined = 0; name != null; examined++) {
                 Name permanent = permanentBetween(directory, name, levels);
@@ -179,7 +179,7 @@ final class PendingChanges {
                 name = names.higher(
                         permanent == null
                                 ? name
-                                : Span.below(permanent).within(all).last());
+                                : NameRange.below(permanent).within(all).last());
             }
             return false;
         });
@@ -221,17 +221,17 @@ final class PendingChanges {
         return state.handles().namesOf(ended.session().id());
     }
 
-    private boolean anyTree(Predicate<Span> test) {
+    private boolean anyTree(Predicate<NameRange> test) {
         return anyTree(each -> true, test);
     }
 
-    private boolean anyDeletion(Predicate<Span> test) {
+    private boolean anyDeletion(Predicate<NameRange> test) {
         return anyTree(each -> each.does(Action.DELETE), test);
     }
 
-    private boolean anyTree(Predicate<Operation> kind, Predicate<Span> test) {
+    private boolean anyTree(Predicate<Operation> kind, Predicate<NameRange> test) {
         for (PendingTrees.Tree tree : state.trees().all()) {
-            if (kind.test(tree.operation()) && test.test(tree.span())) {
+            if (kind.test(tree.operation()) && test.test(tree.range())) {
                 return true;
             }
         }

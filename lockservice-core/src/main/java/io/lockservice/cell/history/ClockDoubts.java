@@ -33,7 +33,7 @@ public final class ClockDoubts implements Table {
      */
     public record Doubt(long fromMs, long stoodAtMs, long toMs, long lastRevision) {
         /** Whether the date of this change may be wrong. */
-        public boolean concerns(Mark change) {
+        public boolean concerns(RevisionAndTime change) {
             return change.timeMs() > fromMs && change.timeMs() <= stoodAtMs && change.revision() <= lastRevision;
         }
 
@@ -51,7 +51,7 @@ public final class ClockDoubts implements Table {
     }
 
     /** A leader's clock shows {@code clockMs}, and the cell is at {@code now}. */
-    public void note(long clockMs, Mark now) {
+    public void note(long clockMs, RevisionAndTime now) {
         long latestMs = latestMs(now.timeMs());
         if (clockMs < latestMs - TOLERANCE_MS) {
             if (!isOpen()) {

@@ -1,7 +1,7 @@
 package io.lockservice.cell.history;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class DeletionChunks implements Table {
      *
      * @param end the last chunk; null until that is done
      */
-    public record Chunk(long revision, Name top, @Nullable Mark end) {
+    public record Chunk(long revision, Name top, @Nullable RevisionAndTime end) {
         long hash() {
             Hash64 hash = new Hash64().add("chunk").add(revision).add(top.path());
             return (end == null ? hash : hash.add(end.revision()).add(end.timeMs())).value();
@@ -42,12 +42,12 @@ public final class DeletionChunks implements Table {
     private void count(@Nullable Chunk chunk, int sign) {
         if (chunk != null) {
             sum += sign * chunk.hash();
-            heapBytes += sign * (130L + Heap.of(chunk.top()));
+            heapBytes += sign * (130L + ObjectSizes.of(chunk.top()));
         }
     }
 
     /** The end of the finished deletion of which this revision is an earlier chunk, or null. */
-    public @Nullable Mark endOf(long revision) {
+    public @Nullable RevisionAndTime endOf(long revision) {
         Chunk chunk = chunks.get(revision);
         return chunk == null ? null : chunk.end();
     }

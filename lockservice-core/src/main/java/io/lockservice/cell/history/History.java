@@ -81,7 +81,7 @@ public final class History {
     }
 
     /** Sets the default rules, unless the history has begun already. */
-    public void begin(Mark now) {
+    public void begin(RevisionAndTime now) {
         if (!rules.hasBegun()) {
             rules.begin();
             for (String directory : List.of(NamedAcls.DIRECTORY, SETTINGS)) {
@@ -91,28 +91,28 @@ public final class History {
     }
 
     /** Adds or replaces a rule. */
-    public void setRule(HistoryRule rule, Mark now) {
-        Mark began = began(rule.name()).min(now);
+    public void setRule(HistoryRule rule, RevisionAndTime now) {
+        RevisionAndTime began = began(rule.name()).min(now);
         rules.put(rule);
         noteStart(rule.name(), began);
     }
 
     /** Removes a rule, so that the one above counts. */
-    public void removeRule(Name name, Mark now) {
-        Mark began = began(name).min(now);
+    public void removeRule(Name name, RevisionAndTime now) {
+        RevisionAndTime began = began(name).min(now);
         rules.remove(name);
         noteStart(name, began);
     }
 
-    private void noteStart(Name name, Mark began) {
+    private void noteStart(Name name, RevisionAndTime began) {
         if (rules.versionsFor(name) > 0) {
             horizons.begin(name, began);
         }
     }
 
-    private Mark began(Name name) {
+    private RevisionAndTime began(Name name) {
         HistoryRule rule = rules.ruleFor(name);
-        return rule == null || rule.versions() == 0 ? Mark.NEVER : horizons.began(name, rule.name());
+        return rule == null || rule.versions() == 0 ? RevisionAndTime.NEVER : horizons.began(name, rule.name());
     }
 
     /**
@@ -121,7 +121,7 @@ public final class History {
      * @param before the nodes that it has touched, as they were before
      * @param principal of the command; null for those of the cell
      */
-    public void record(Map<Name, Optional<Node>> before, Mark now, @Nullable String principal) {
+    public void record(Map<Name, Optional<Node>> before, RevisionAndTime now, @Nullable String principal) {
         before.forEach((name, was) -> record(name, was.orElse(null), namespace.find(name), now, principal));
         before.forEach((name, was) -> {
             if (was.isPresent()) {
@@ -161,7 +161,7 @@ public final class History {
     }
 
     /** The command that was just recorded is a chunk of the deletion of {@code top}. */
-    public void noteChunk(Name top, Mark now, boolean isLast) {
+    public void noteChunk(Name top, RevisionAndTime now, boolean isLast) {
         if (isLast) {
             List<Chunk> earlier = chunks.all().stream()
                     .filter(each -> each.end() == null && each.top().equals(top))
@@ -185,8 +185,8 @@ public final class History {
     }
 
     /** When clients saw that a version was replaced. */
-    public Mark until(PastVersion past) {
-        Mark end = chunks.endOf(past.position().revision());
+    public RevisionAndTime until(PastVersion past) {
+        RevisionAndTime end = chunks.endOf(past.position().revision());
         return end == null ? past.until() : end;
     }
 
@@ -203,7 +203,7 @@ public final class History {
         }
     }
 
-    private void record(Name name, @Nullable Node before, @Nullable Node after, Mark now, @Nullable String principal) {
+    private void record(Name name, @Nullable Node before, @Nullable Node after, RevisionAndTime now, @Nullable String principal) {
         Node was = permanent(before);
         Node is = permanent(after);
         Node either = was == null ? is : was;
@@ -254,7 +254,7 @@ public final class History {
             return;
         }
         PastVersion last = versions.of(name).get(count - 1);
-        Mark until = until(last);
+        RevisionAndTime until = until(last);
         dropOldest(name, count);
         if (versions.of(name).isEmpty()) {
             Node node = namespace.find(name);
@@ -305,17 +305,17 @@ public final class History {
     }
 
     /** What a name holds now. */
-    public Version current(Name name) {
+    public NodeVersion current(Name name) {
         return version(name, permanent(namespace.find(name)));
     }
 
     /** What has replaced {@code past}. */
-    public Version after(PastVersion past) {
+    public NodeVersion after(PastVersion past) {
         return at(past.name(), versions.indexOf(past) + 1);
     }
 
     /** The version of a name that has {@code index} older ones. The last one is what the name holds now. */
-    public Version at(Name name, int index) {
+    public NodeVersion at(Name name, int index) {
         List<PastVersion> all = versions.of(name);
         return index < all.size() ? all.get(index).version() : current(name);
     }
@@ -331,47 +331,47 @@ public final class History {
     }
 
     /** What a name held at {@code moment}, or null if that is not known, or no longer kept at {@code nowMs}. */
-    public @Nullable Version at(Name name, Moment moment, long nowMs) {
+    public @Nullable NodeVersion at(Name name, Moment moment, long nowMs) {
         int index = indexAt(name, moment);
-        Version found = at(name, index);
+        NodeVersion found = at(name, index);
         return index >= beyondRule(name, nowMs) && hasBegun(name, found, moment) ? found : null;
     }
 
     /** Whether {@code version} is known to have begun by {@code moment}. A write without a time was at some time before the history began. */
-    public boolean hasBegun(Name name, Version version, Moment moment) {
+    public boolean hasBegun(Name name, NodeVersion version, Moment moment) {
         boolean isUndated = moment.isTime() && version.since().timeMs() == 0;
         return !(isUndated ? began(name) : version.since()).isAfter(moment);
     }
 
     /** From when on every child of {@code directory} that has changed has versions. */
-    public Mark completeIn(Name directory) {
+    public RevisionAndTime completeIn(Name directory) {
         return began(directory).max(horizons.lostIn(directory));
     }
 
     /** The version that follows all that the name has, and whose node is {@code node}. */
-    private Version version(Name name, @Nullable Node node) {
+    private NodeVersion version(Name name, @Nullable Node node) {
         List<PastVersion> all = versions.of(name);
-        Mark since;
+        RevisionAndTime since;
         String author;
         if (!all.isEmpty()) {
             since = until(all.get(all.size() - 1));
             author = all.get(all.size() - 1).replacedBy();
         } else {
-            Mark horizon = began(name).max(horizons.lostIn(name.parent()));
+            RevisionAndTime horizon = began(name).max(horizons.lostIn(name.parent()));
             since = node == null ? horizon : horizon.min(lastWrite(node));
             author = node == null || node.stamp().modifiedAt() > horizon.timeMs()
                     ? null
                     : node.stamp().modifiedBy();
         }
         return node == null
-                ? new Version(null, Content.EMPTY, 0, Acl.OPEN, since, author)
-                : new Version(node.kind(), node.content(), node.checksum(), node.acl(), since, author);
+                ? new NodeVersion(null, Content.EMPTY, 0, Acl.OPEN, since, author)
+                : new NodeVersion(node.kind(), node.content(), node.checksum(), node.acl(), since, author);
     }
 
     /** A node does not know the revision of its content. Its lock and its ACLs can make this one later. */
-    private static Mark lastWrite(Node node) {
+    private static RevisionAndTime lastWrite(Node node) {
         boolean isFirst = node.isDirectory() || node.contentGeneration() == 1;
-        return new Mark(
+        return new RevisionAndTime(
                 isFirst ? node.instance() : node.modifiedRevision(),
                 node.stamp().modifiedAt());
     }

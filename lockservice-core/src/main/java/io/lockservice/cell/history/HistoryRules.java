@@ -2,7 +2,7 @@ package io.lockservice.cell.history;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.history.HistoryRule;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
@@ -51,7 +51,7 @@ public final class HistoryRules implements Table {
 
     private void count(HistoryRule rule, int sign) {
         sum += sign * hash(rule);
-        heapBytes += sign * (80L + Heap.of(rule.name()));
+        heapBytes += sign * (80L + ObjectSizes.of(rule.name()));
     }
 
     /** Whether there is a rule of exactly this name. */

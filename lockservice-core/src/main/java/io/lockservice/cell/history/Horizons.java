@@ -1,12 +1,12 @@
 package io.lockservice.cell.history;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import io.lockservice.wire.Hash64;
 import java.util.List;
 import java.util.Objects;
@@ -35,8 +35,8 @@ public final class Horizons implements Table {
      */
     public record Horizon(
             Name node,
-            Mark began,
-            Mark lost,
+            RevisionAndTime began,
+            RevisionAndTime lost,
             Name lostName,
             @Nullable String lostAcl) {
         long hash() {
@@ -67,7 +67,7 @@ public final class Horizons implements Table {
         if (horizon != null) {
             sum += sign * horizon.hash();
             heapBytes +=
-                    sign * (140L + Heap.of(horizon.node()) + Heap.of(horizon.lostName()) + Heap.of(horizon.lostAcl()));
+                    sign * (140L + ObjectSizes.of(horizon.node()) + ObjectSizes.of(horizon.lostName()) + ObjectSizes.of(horizon.lostAcl()));
         }
     }
 
@@ -77,11 +77,11 @@ public final class Horizons implements Table {
 
     private Horizon at(Name node) {
         Horizon found = entries.get(node);
-        return found == null ? new Horizon(node, Mark.START, Mark.START, node, null) : found;
+        return found == null ? new Horizon(node, RevisionAndTime.START, RevisionAndTime.START, node, null) : found;
     }
 
     /** The history at and below {@code name} has no changes before {@code mark}. */
-    void begin(Name name, Mark mark) {
+    void begin(Name name, RevisionAndTime mark) {
         if (!isKnown(name)) {
             lose(name, mark, null);
         } else {
@@ -91,17 +91,17 @@ public final class Horizons implements Table {
     }
 
     /** The last change of {@code name}, which was at {@code mark}, is forgotten. */
-    void lose(Name name, Mark mark, @Nullable String readAcl) {
+    void lose(Name name, RevisionAndTime mark, @Nullable String readAcl) {
         lose(name, mark, name, readAcl);
     }
 
-    private void lose(Name place, Mark mark, Name name, @Nullable String readAcl) {
+    private void lose(Name place, RevisionAndTime mark, Name name, @Nullable String readAcl) {
         Name above = place;
         do {
             above = Check.present(above.parent(), "the root never changes or goes");
         } while (!isKnown(above));
         Horizon old = at(above);
-        Mark lost = old.lost().max(mark);
+        RevisionAndTime lost = old.lost().max(mark);
         put(
                 mark.revision() >= old.lost().revision()
                         ? new Horizon(above, old.began(), lost, name, readAcl)
@@ -119,7 +119,7 @@ public final class Horizons implements Table {
     }
 
     /** What was forgotten of the deletion of {@code top} while it ran, from the revision {@code first} on, has happened at its end. */
-    void postpone(Name top, long first, Mark end) {
+    void postpone(Name top, long first, RevisionAndTime end) {
         Stream.concat(within(top), above(top).filter(each -> top.isAbove(each.lostName())))
                 .filter(each -> each.lost().revision() >= first)
                 .toList()
@@ -128,21 +128,21 @@ public final class Horizons implements Table {
     }
 
     /** When the history of {@code name} began. Entries above its {@code rule} are of other rules. */
-    Mark began(Name name, Name rule) {
+    RevisionAndTime began(Name name, Name rule) {
         Name above = name.parent();
-        Mark own = at(name).began();
+        RevisionAndTime own = at(name).began();
         return above == null || name.equals(rule) ? own : own.max(began(above, rule));
     }
 
     /** The newest change of a child of {@code directory} that may be forgotten. What was lost above it since it is known is of other names. */
-    Mark lostIn(@Nullable Name directory) {
+    RevisionAndTime lostIn(@Nullable Name directory) {
         if (directory == null) {
-            return Mark.START;
+            return RevisionAndTime.START;
         }
-        Mark inherited = lostIn(directory.parent());
+        RevisionAndTime inherited = lostIn(directory.parent());
         Node node = namespace.find(directory);
         if (node != null) {
-            inherited = inherited.min(new Mark(node.instance(), node.stamp().createdAt()));
+            inherited = inherited.min(new RevisionAndTime(node.instance(), node.stamp().createdAt()));
         }
         List<PastVersion> own = versions.of(directory);
         if (!own.isEmpty()) {
@@ -153,7 +153,7 @@ public final class Horizons implements Table {
 
     /** The entries at and below a name. */
     public Stream<Horizon> within(Name top) {
-        return Stream.concat(Stream.of(top), Span.below(top).within(entries.navigableKeySet()).stream())
+        return Stream.concat(Stream.of(top), NameRange.below(top).within(entries.navigableKeySet()).stream())
                 .map(this::at);
     }
 

@@ -3,7 +3,7 @@ package io.lockservice.cell.history;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.event.EventPosition;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.wire.Hash64;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PastVersion(
         Name name,
-        Version version,
+        NodeVersion version,
         EventPosition position,
         long replacedAt,
         @Nullable String replacedBy,
@@ -33,7 +33,7 @@ public record PastVersion(
     /** A version that has just been replaced. */
     public PastVersion(
             Name name,
-            Version version,
+            NodeVersion version,
             EventPosition position,
             long replacedAt,
             @Nullable String replacedBy,
@@ -47,24 +47,24 @@ public record PastVersion(
     }
 
     /** The command that has replaced the version. {@link History#until} says when clients saw that. */
-    public Mark until() {
-        return new Mark(position.revision(), replacedAt);
+    public RevisionAndTime until() {
+        return new RevisionAndTime(position.revision(), replacedAt);
     }
 
     /** The approximate heap use. It decides which versions a command drops, so it is a part of the log's format. */
     public long heapBytes() {
         long ofAcls = 0;
         for (String acl : laterAcls) {
-            ofAcls += 40L + Heap.of(acl);
+            ofAcls += 40L + ObjectSizes.of(acl);
         }
         return FIXED_BYTES
                 + ofAcls
                 + version.content().length()
                 + version.acl().heapBytes()
-                + Heap.of(name)
-                + Heap.of(version.author())
-                + Heap.of(replacedBy)
-                + Heap.of(owner);
+                + ObjectSizes.of(name)
+                + ObjectSizes.of(version.author())
+                + ObjectSizes.of(replacedBy)
+                + ObjectSizes.of(owner);
     }
 
     /** Whether the content matches its checksum. */

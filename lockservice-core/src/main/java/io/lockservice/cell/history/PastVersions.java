@@ -5,7 +5,7 @@ import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.table.Table;
 import io.lockservice.cell.table.Totals;
 import io.lockservice.check.Check;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -127,7 +127,7 @@ public final class PastVersions implements Table {
 
     /** The names below {@code top} that have versions. This is a view. */
     public NavigableSet<Name> namesBelow(Name top) {
-        return Collections.unmodifiableNavigableSet(Span.below(top).within(names));
+        return Collections.unmodifiableNavigableSet(NameRange.below(top).within(names));
     }
 
     /** All versions, the oldest first. This is a view. */

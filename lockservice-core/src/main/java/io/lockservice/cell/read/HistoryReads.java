@@ -12,9 +12,9 @@ import io.lockservice.api.history.Moment;
 import io.lockservice.cell.acl.Rights;
 import io.lockservice.cell.history.ClockDoubts.Doubt;
 import io.lockservice.cell.history.History;
-import io.lockservice.cell.history.Mark;
+import io.lockservice.cell.history.RevisionAndTime;
 import io.lockservice.cell.history.PastVersion;
-import io.lockservice.cell.history.Version;
+import io.lockservice.cell.history.NodeVersion;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
@@ -85,7 +85,7 @@ final class HistoryReads {
             }
         }
         boolean hasMore = older.hasNext();
-        Version oldest = history.at(top, firstKept);
+        NodeVersion oldest = history.at(top, firstKept);
         if (!hasMore && !isTree && !request.deleted() && oldest.kind() != null && maySee(top, firstKept)) {
             hasMore = found.size() >= request.limit();
             if (!hasMore) {
@@ -102,10 +102,10 @@ final class HistoryReads {
     /** The version that has replaced {@code past}, or null if the caller may not see it or {@code past} is no longer kept. */
     private @Nullable FileVersion madeBy(PastVersion past) {
         Name name = past.name();
-        Version before = past.version();
-        Version after = history.after(past);
+        NodeVersion before = past.version();
+        NodeVersion after = history.after(past);
         // A deletion tells about the node that has gone.
-        Version told = after.kind() == null ? before : after;
+        NodeVersion told = after.kind() == null ? before : after;
         int index = history.versions().indexOf(past);
         if (index < history.beyondRule(name, state.timeMs())
                 || !maySee(name, after.kind() == null ? index : index + 1)) {
@@ -123,7 +123,7 @@ final class HistoryReads {
             Name name,
             FileVersion.Change change,
             NodeKind kind,
-            Version version,
+            NodeVersion version,
             boolean isCurrent,
             boolean hasPrevious) {
         return new FileVersion(
@@ -141,7 +141,7 @@ final class HistoryReads {
 
     Reply read(Request.ReadVersion request, long clockMs) {
         Name name = request.name();
-        Version version = history.at(name, request.moment(), state.timeMs());
+        NodeVersion version = history.at(name, request.moment(), state.timeMs());
         int index = history.indexAt(name, request.moment());
         Problem problem = whyNot(request.moment(), List.of(name), clockMs);
         if (problem != null || version == null) {
@@ -208,7 +208,7 @@ final class HistoryReads {
         for (Name name : names) {
             int then = history.indexAt(name, time);
             for (int i = history.versions().of(name).size(); i >= 0; i--) {
-                Mark change = history.at(name, i).since();
+                RevisionAndTime change = history.at(name, i).since();
                 if (doubts.stream().anyMatch(doubt -> doubt.concerns(change))) {
                     decides |= i == then || i == then + 1;
                     if (i > 0 && maySee(name, i - 1) && maySee(name, i)) {

@@ -24,7 +24,7 @@ import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -424,10 +424,10 @@ public final class Queries {
     }
 
     public Set<Name> nodesOf(String session) {
-        Belongings has = state.sessions().of(session);
-        Set<Name> names = new TreeSet<>(has.held());
-        names.addAll(has.waiting());
-        names.addAll(has.ephemerals());
+        SessionResources resources = state.sessions().of(session);
+        Set<Name> names = new TreeSet<>(resources.held());
+        names.addAll(resources.waiting());
+        names.addAll(resources.ephemerals());
         return names;
     }
 }

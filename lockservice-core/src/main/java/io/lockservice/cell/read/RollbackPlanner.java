@@ -16,7 +16,7 @@ import io.lockservice.cell.acl.Rights;
 import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.Horizons.Horizon;
 import io.lockservice.cell.history.PastVersion;
-import io.lockservice.cell.history.Version;
+import io.lockservice.cell.history.NodeVersion;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
@@ -123,7 +123,7 @@ final class RollbackPlanner {
     /** Why the names with versions may not be all that have changed; null if they are. */
     private @Nullable Problem incomplete(Name top, boolean hasNamesBelow) {
         Node node = state.namespace().find(top);
-        Version then = history.at(top, request.to(), state.timeMs());
+        NodeVersion then = history.at(top, request.to(), state.timeMs());
         if (node == null && !hasNamesBelow && history.versions().of(top).isEmpty()) {
             return HistoryReads.unknownName(top);
         } else if (!hasNamesBelow
@@ -174,12 +174,12 @@ final class RollbackPlanner {
 
     /** Adds the steps for one name. Returns why that is not possible, or null. */
     private @Nullable Problem plan(Name name) {
-        Version now = history.current(name);
+        NodeVersion now = history.current(name);
         if (history.hasBegun(name, now, request.to())
                 || (!name.equals(request.name()) && history.rules().versionsFor(name) == 0)) {
             return null;
         }
-        Version then = history.at(name, request.to(), state.timeMs());
+        NodeVersion then = history.at(name, request.to(), state.timeMs());
         int index = history.indexAt(name, request.to());
         Long base = request.unchangedSince();
         boolean isNewer = base != null && now.since().revision() > base;
@@ -225,7 +225,7 @@ final class RollbackPlanner {
                         + "' would come back; go back to revision " + (began - 1));
     }
 
-    private @Nullable Problem replace(Name name, Version now, Version then, int index) {
+    private @Nullable Problem replace(Name name, NodeVersion now, NodeVersion then, int index) {
         Node node = state.namespace().find(name);
         boolean isUpdate = now.kind() == then.kind();
         if (node != null && !isUpdate && !makeRoom(node, then)) {
@@ -264,7 +264,7 @@ final class RollbackPlanner {
     }
 
     /** Plans the deletion of a node that was not there then. Returns whether its name will be free. */
-    private boolean makeRoom(Node node, Version then) {
+    private boolean makeRoom(Node node, NodeVersion then) {
         if (node.ephemeral()) {
             return node.stay() == Node.Stay.FOR_LOCKS && then.kind() == NodeKind.DIRECTORY;
         }

@@ -5,7 +5,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
@@ -33,7 +33,7 @@ final class SessionContents {
 
     private final State state;
     private final Reply.SessionSummary session;
-    private final Belongings has;
+    private final SessionResources resources;
 
     private int room;
     private long bytes;
@@ -43,14 +43,14 @@ final class SessionContents {
     SessionContents(State state, Reply.SessionSummary session) {
         this.state = state;
         this.session = session;
-        this.has = state.sessions().of(session.session());
+        this.resources = state.sessions().of(session.session());
     }
 
     /** All that the session has, or the refusal if that does not fit into a reply. */
     Reply whole() {
         long leastBytes =
-                ReplySize.leastOfSession(has.held().size() + state.handles().countOf(session.session()));
-        for (Iterator<Name> owned = has.ephemerals().iterator();
+                ReplySize.leastOfSession(resources.held().size() + state.handles().countOf(session.session()));
+        for (Iterator<Name> owned = resources.ephemerals().iterator();
                 owned.hasNext() && leastBytes <= ReplySize.MOST_BYTES; ) {
             leastBytes += owned.next().path().length();
         }
@@ -58,7 +58,7 @@ final class SessionContents {
             return tooLarge(leastBytes);
         }
         Reply detail = detail(
-                has.held(), has.waiting(), has.ephemerals(), state.handles().of(session.session()), null);
+                resources.held(), resources.waiting(), resources.ephemerals(), state.handles().of(session.session()), null);
         long size = ReplySize.of(detail);
         return size <= ReplySize.MOST_BYTES ? detail : tooLarge(size);
     }
@@ -74,18 +74,18 @@ final class SessionContents {
     /** Leaves out what the caller may not see, so that the cursor does not name it either. */
     Reply page(int limit, String after, Predicate<Name> maySee) {
         room = limit;
-        List<Name> locks = take(LOCKS, has.held(), after, maySee);
-        List<Name> waiting = take(WAITING, has.waiting(), after, maySee);
-        List<Name> ephemerals = take(EPHEMERALS, has.ephemerals(), after, maySee);
+        List<Name> locks = take(LOCKS, resources.held(), after, maySee);
+        List<Name> waiting = take(WAITING, resources.waiting(), after, maySee);
+        List<Name> ephemerals = take(EPHEMERALS, resources.ephemerals(), after, maySee);
         Collection<Handle> open = state.handles()
                 .byDigits(session.session())
                 .tailMap(keyIn(HANDLES, after), false)
                 .values();
         List<Handle> handles = take(HANDLES, open, each -> each.id().checkDigits(), Handle::name, maySee);
         List<Integer> counts = List.of(
-                has.held().size(),
-                has.waiting().size(),
-                has.ephemerals().size(),
+                resources.held().size(),
+                resources.waiting().size(),
+                resources.ephemerals().size(),
                 state.handles().countOf(session.session()));
         return detail(locks, waiting, ephemerals, handles, new Reply.Part(counts, next));
     }

@@ -3,7 +3,7 @@ package io.lockservice.cell.read;
 import io.lockservice.api.Name;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.history.History;
-import io.lockservice.cell.history.Mark;
+import io.lockservice.cell.history.RevisionAndTime;
 import io.lockservice.cell.history.PastVersion;
 import io.lockservice.cell.history.PastVersions;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class VersionOrder {
     }
 
     private long seenIn(EventPosition position) {
-        Mark end = history.chunks().endOf(position.revision());
+        RevisionAndTime end = history.chunks().endOf(position.revision());
         return end == null ? position.revision() : end.revision();
     }
 

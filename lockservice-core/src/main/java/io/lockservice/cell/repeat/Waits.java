@@ -3,7 +3,7 @@ package io.lockservice.cell.repeat;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplyCodec;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
@@ -111,7 +111,7 @@ public final class Waits implements Table {
 
     /** The objects of a reply take up to three times as much as its encoding. */
     private long heapBytes(Wait wait) {
-        long bytes = 100L + Heap.of(wait.name()) + Heap.of(wait.session());
+        long bytes = 100L + ObjectSizes.of(wait.name()) + ObjectSizes.of(wait.session());
         if (wait.ended() == null) {
             return bytes;
         }

@@ -9,9 +9,9 @@ import io.lockservice.cell.history.ClockDoubts.Doubt;
 import io.lockservice.cell.history.DeletionChunks.Chunk;
 import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.Horizons.Horizon;
-import io.lockservice.cell.history.Mark;
+import io.lockservice.cell.history.RevisionAndTime;
 import io.lockservice.cell.history.PastVersion;
-import io.lockservice.cell.history.Version;
+import io.lockservice.cell.history.NodeVersion;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -32,7 +32,7 @@ final class HistoryRecords {
     }
 
     static void version(WireWriter out, PastVersion past) {
-        Version version = past.version();
+        NodeVersion version = past.version();
         Fields.name(out, past.name());
         Fields.optional(out, version.kind(), Values::kind);
         Values.content(out, version.content());
@@ -50,7 +50,7 @@ final class HistoryRecords {
 
     static PastVersion version(EventPosition position, WireReader in) {
         Name name = Fields.name(in);
-        Version version = new Version(
+        NodeVersion version = new NodeVersion(
                 Fields.<NodeKind>optional(in, Values::kind),
                 Values.content(in),
                 in.fixed64(),
@@ -89,18 +89,18 @@ final class HistoryRecords {
             Fields.<Chunk>list(
                             value,
                             in -> new Chunk(
-                                    in.number(), Fields.name(in), Fields.<Mark>optional(in, HistoryRecords::mark)))
+                                    in.number(), Fields.name(in), Fields.<RevisionAndTime>optional(in, HistoryRecords::mark)))
                     .forEach(history.chunks()::put);
             Fields.<Doubt>list(value, in -> new Doubt(in.number(), in.number(), in.number(), in.number()))
                     .forEach(history.doubts()::add);
         }
     }
 
-    private static WireWriter mark(WireWriter out, Mark mark) {
+    private static WireWriter mark(WireWriter out, RevisionAndTime mark) {
         return out.number(mark.revision()).number(mark.timeMs());
     }
 
-    private static Mark mark(WireReader in) {
-        return new Mark(in.number(), in.number());
+    private static RevisionAndTime mark(WireReader in) {
+        return new RevisionAndTime(in.number(), in.number());
     }
 }

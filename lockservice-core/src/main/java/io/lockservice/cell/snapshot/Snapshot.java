@@ -5,7 +5,7 @@ import io.lockservice.api.history.HistoryRule;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
-import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.event.PendingDeliveries;
 import io.lockservice.cell.history.ClockDoubts.Doubt;
 import io.lockservice.cell.history.DeletionChunks.Chunk;
 import io.lockservice.cell.history.History;
@@ -50,7 +50,7 @@ public final class Snapshot implements StateSnapshot {
     private final int chunkSize;
     private final List<EndedSessions.Ended> ended;
     private final List<PendingTrees.Tree> trees;
-    private final List<Undelivered.Delivery> undelivered;
+    private final List<PendingDeliveries.Delivery> pendingDeliveries;
     private final List<Handle> handles;
     private final List<Lock.Ended> endedHolds;
     private final Supplier<List<Inboxes.Copy>> inboxes;
@@ -79,7 +79,7 @@ public final class Snapshot implements StateSnapshot {
         chunkSize = state.trees().chunkSize();
         ended = List.copyOf(state.sessions().ended().all());
         trees = List.copyOf(state.trees().all());
-        undelivered = state.undelivered().all();
+        pendingDeliveries = state.pendingDeliveries().all();
         handles = state.handles().all();
         endedHolds = state.endedHolds().all();
         this.inboxes = inboxes.copy();
@@ -124,7 +124,7 @@ public final class Snapshot implements StateSnapshot {
         records.heapLimit(heapLimitBytes);
         records.aclRules(closed, rules);
         records.unfinished(chunkSize, ended, trees);
-        records.undelivered(undelivered);
+        records.pendingDeliveries(pendingDeliveries);
         records.neededVersion(level);
         records.history(historyRules, chunks, doubts, horizons, versions);
     }

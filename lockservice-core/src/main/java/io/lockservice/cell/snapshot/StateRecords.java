@@ -21,7 +21,7 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
-import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.event.PendingDeliveries;
 import io.lockservice.cell.history.ClockDoubts.Doubt;
 import io.lockservice.cell.history.DeletionChunks.Chunk;
 import io.lockservice.cell.history.Horizons.Horizon;
@@ -321,16 +321,16 @@ public final class StateRecords {
         }
         for (int left = in.count(); left > 0; left--) {
             if (!(CommandCodec.decode(in.bytes()) instanceof Command.Client command)
-                    || PendingTrees.spanOf(command) == null) {
+                    || PendingTrees.rangeOf(command) == null) {
                 throw new WireException("an unfinished request is neither recursive nor a deletion");
             }
             state.trees().put(new PendingTrees.Tree(command, in.bool(), Fields.optional(in, Fields::name)));
         }
     }
 
-    void undelivered(List<Undelivered.Delivery> deliveries) {
+    void pendingDeliveries(List<PendingDeliveries.Delivery> deliveries) {
         int index = 0;
-        for (Undelivered.Delivery delivery : deliveries) {
+        for (PendingDeliveries.Delivery delivery : deliveries) {
             delivery.write(value);
             put(recordKey(UNDELIVERED, index++));
         }
@@ -425,7 +425,7 @@ public final class StateRecords {
                 case NEEDED_VERSION -> requireVersion(in.smallNumber());
                 case HEAP_LIMIT -> state.heapLimit().set(in.number());
                 case UNFINISHED -> unfinished(in, state);
-                case UNDELIVERED -> state.undelivered().add(Undelivered.Delivery.read(in));
+                case UNDELIVERED -> state.pendingDeliveries().add(PendingDeliveries.Delivery.read(in));
                 case HORIZON -> state.history().horizons().put(HistoryRecords.horizon(new Name(text(of)), in));
                 case HISTORY_RULES -> {
                     state.history().rules().begin();

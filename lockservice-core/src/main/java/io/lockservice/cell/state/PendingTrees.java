@@ -9,14 +9,14 @@ import io.lockservice.check.Check;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import io.lockservice.wire.Hash64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The deletions and recursive requests that are done in chunks and are not finished, ordered by their tops. Their spans do not overlap. */
+/** The deletions and recursive requests that are done in chunks and are not finished, ordered by their tops. Their ranges do not overlap. */
 public final class PendingTrees implements Table {
     private static final int TREE_BYTES = 8_000;
 
@@ -33,8 +33,8 @@ public final class PendingTrees implements Table {
             Command.Client command,
             boolean isAllowed,
             @Nullable Name reached) {
-        public Span span() {
-            return Check.present(spanOf(command), "no other request is done in chunks");
+        public NameRange range() {
+            return Check.present(rangeOf(command), "no other request is done in chunks");
         }
 
         /** Whether its next chunk removes nodes. */
@@ -48,9 +48,9 @@ public final class PendingTrees implements Table {
     }
 
     /** The names that a command has to itself while it is done in chunks. Null if it is never done in chunks. */
-    public static @Nullable Span spanOf(Command.Client command) {
+    public static @Nullable NameRange rangeOf(Command.Client command) {
         Operation operation = Footprint.operation(command.call().request());
-        return operation.does(Action.DELETE) ? Span.below(operation.node()) : operation.span();
+        return operation.does(Action.DELETE) ? NameRange.below(operation.node()) : operation.range();
     }
 
     /** See {@link Command.Continue#chunkSize}. 0 while every command does all its work. */
@@ -65,8 +65,8 @@ public final class PendingTrees implements Table {
     /** The tree that a copy of this command has begun, or null. */
     @Nullable
     public Tree begunBy(Command.Client command) {
-        Span span = trees.isEmpty() ? null : spanOf(command);
-        Tree tree = span == null ? null : trees.get(span.top());
+        NameRange range = trees.isEmpty() ? null : rangeOf(command);
+        Tree tree = range == null ? null : trees.get(range.top());
         return tree != null && isSameCall(tree.command().requestId(), command.requestId()) ? tree : null;
     }
 
@@ -78,7 +78,7 @@ public final class PendingTrees implements Table {
 
     /** Adds a tree, or replaces the one with its top. */
     public void put(Tree tree) {
-        trees.put(tree.span().top(), tree);
+        trees.put(tree.range().top(), tree);
     }
 
     boolean has(Name top) {
@@ -86,7 +86,7 @@ public final class PendingTrees implements Table {
     }
 
     public void remove(Tree tree) {
-        trees.remove(tree.span().top());
+        trees.remove(tree.range().top());
     }
 
     public Collection<Tree> all() {

@@ -5,10 +5,10 @@ import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.state.PendingTrees.Tree;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.EndedSessions.Ended;
 import io.lockservice.cell.table.Node;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -63,10 +63,10 @@ public final class PendingWork {
                         + state.namespace().grantable().size();
     }
 
-    /** Whether a request for this span is done in chunks. */
-    public boolean isLarge(Span span) {
+    /** Whether a request for this range is done in chunks. */
+    public boolean isLarge(NameRange range) {
         int size = chunkSize();
-        return size > 0 && state.namespace().lastIn(span, null, size + 1).size() > size;
+        return size > 0 && state.namespace().lastIn(range, null, size + 1).size() > size;
     }
 
     /** Whether the deletion of a node and all below it is done in chunks. Each holder and waiter counts as much as a node. */
@@ -78,7 +78,7 @@ public final class PendingWork {
     public int deletionWork(Node top) {
         int work = top.lock().users();
         if (top.childCount() > 0) {
-            for (Name name : state.namespace().lastIn(Span.below(top.name()), null, chunkSize() + 1)) {
+            for (Name name : state.namespace().lastIn(NameRange.below(top.name()), null, chunkSize() + 1)) {
                 work += 1 + state.namespace().at(name).lock().users();
             }
         }
@@ -93,9 +93,9 @@ public final class PendingWork {
     /** How much there is to do when the session ends, in changes of nodes. Stops counting after {@code most}. */
     public int work(String session, int most) {
         int work = state.handles().countOf(session);
-        Belongings has = state.sessions().of(session);
-        work += has.held().size() + has.waiting().size();
-        for (Iterator<Name> names = has.ephemerals().iterator(); names.hasNext() && work <= most; ) {
+        SessionResources resources = state.sessions().of(session);
+        work += resources.held().size() + resources.waiting().size();
+        for (Iterator<Name> names = resources.ephemerals().iterator(); names.hasNext() && work <= most; ) {
             work += 1 + state.namespace().at(names.next()).lock().users();
         }
         return work;
@@ -116,7 +116,7 @@ public final class PendingWork {
 
     /** Whether events are left to deliver. */
     public boolean isDelivering() {
-        return !state.undelivered().isEmpty();
+        return !state.pendingDeliveries().isEmpty();
     }
 
     /** The number of sessions that have ended and still have something. */
@@ -126,13 +126,13 @@ public final class PendingWork {
 
     /** Whether the end of a session can change what a read of the node or its children returns. May be true without need. */
     public boolean mayChangeByEndOf(String session, Name name) {
-        Span span = Span.below(name);
+        NameRange range = NameRange.below(name);
         // A handle may be all that keeps an ephemeral node, and the directories above it.
         Node node = state.namespace().find(name);
-        return state.sessions().of(session).hasAnyIn(span)
+        return state.sessions().of(session).hasAnyIn(range)
                 || (node != null
                         && (node.ephemeral() || node.childCount() > 0)
-                        && span.coversAny(state.handles().namesOf(session)));
+                        && range.coversAny(state.handles().namesOf(session)));
     }
 
     /** Whether nobody gets the lock yet: an ended session or a recursive request has still to change its node. */
@@ -140,7 +140,7 @@ public final class PendingWork {
         if (state.trees().size() == 0 && state.sessions().ended().size() == 0) {
             return false;
         }
-        return state.trees().all().stream().anyMatch(tree -> tree.span().covers(name))
+        return state.trees().all().stream().anyMatch(tree -> tree.range().covers(name))
                 || state.sessions().ended().all().stream().map(Ended::left).anyMatch(left -> left.has(name));
     }
 
@@ -155,7 +155,7 @@ public final class PendingWork {
     }
 
     public List<Name> nextChunk(Tree tree) {
-        List<Name> names = state.namespace().lastIn(tree.span(), tree.reached(), chunkSize());
+        List<Name> names = state.namespace().lastIn(tree.range(), tree.reached(), chunkSize());
         if (!tree.deletes()) {
             return names;
         }
@@ -169,13 +169,13 @@ public final class PendingWork {
         return names.subList(0, count);
     }
 
-    /** The nodes that a recursive command is about to change: all of its span, or the next chunk. */
-    public List<Name> changedBy(Command.Client command, Span span) {
+    /** The nodes that a recursive command is about to change: all of its range, or the next chunk. */
+    public List<Name> changedBy(Command.Client command, NameRange range) {
         Tree tree = state.trees().begunBy(command);
         if (tree == null) {
-            return isLarge(span) ? List.of() : state.namespace().subtree(span.top());
+            return isLarge(range) ? List.of() : state.namespace().subtree(range.top());
         }
-        return Stream.concat(nextChunk(tree).stream(), Stream.of(span.top())).toList();
+        return Stream.concat(nextChunk(tree).stream(), Stream.of(range.top())).toList();
     }
 
     /** The recursive requests that have begun and are not finished. */

@@ -14,9 +14,9 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.ClusterVersion;
-import io.lockservice.cell.event.Undelivered;
+import io.lockservice.cell.event.PendingDeliveries;
 import io.lockservice.cell.history.History;
-import io.lockservice.cell.history.Mark;
+import io.lockservice.cell.history.RevisionAndTime;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.Counters;
@@ -61,7 +61,7 @@ public final class State {
     private final HeapLimit heapLimit = new HeapLimit();
     private final AclRules rules = new AclRules();
     private final PendingTrees trees = new PendingTrees();
-    private final Undelivered undelivered = new Undelivered();
+    private final PendingDeliveries pendingDeliveries = new PendingDeliveries();
     private final History history;
     private final PendingWork pendingWork = new PendingWork(this);
     private long revision;
@@ -101,8 +101,8 @@ public final class State {
         return trees;
     }
 
-    public Undelivered undelivered() {
-        return undelivered;
+    public PendingDeliveries pendingDeliveries() {
+        return pendingDeliveries;
     }
 
     public PendingWork pendingWork() {
@@ -165,7 +165,7 @@ public final class State {
     /** The time never goes back, although the clock of the next leader may be behind. */
     public void advanceTime(long toMs) {
         if (history.rules().hasBegun() && has(Feature.HISTORY_NOTES)) {
-            history.doubts().note(toMs, new Mark(revision, timeMs));
+            history.doubts().note(toMs, new RevisionAndTime(revision, timeMs));
         }
         timeMs = Math.max(timeMs, toMs);
     }
@@ -186,13 +186,13 @@ public final class State {
             record(namespace.endNotes(), change);
         } else if (timeMs != 0 && has(Feature.HISTORY)) {
             // Without a time, a rollback could not tell whether a moment is before the history began.
-            history.begin(new Mark(revision, timeMs));
+            history.begin(new RevisionAndTime(revision, timeMs));
         }
         return reply;
     }
 
     private void record(Map<Name, Optional<Node>> before, Change change) {
-        Mark now = new Mark(change.revision(), change.timeMs());
+        RevisionAndTime now = new RevisionAndTime(change.revision(), change.timeMs());
         history.record(before, now, change.author() == null ? null : change.principal());
         if (has(Feature.HISTORY_NOTES)) {
             for (Name name : change.removed().keySet()) {
@@ -751,7 +751,7 @@ public final class State {
     /** The tables of this part of the state. Only the {@link #counters} are in none. */
     public List<Table> tables() {
         List<Table> own = List.of(
-                namespace, sessions, sessions.ended(), handles, endedHolds, heapLimit, rules, trees, undelivered);
+                namespace, sessions, sessions.ended(), handles, endedHolds, heapLimit, rules, trees, pendingDeliveries);
         return Stream.concat(own.stream(), history.tables().stream()).toList();
     }
 }

@@ -5,7 +5,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Table;
@@ -124,8 +124,8 @@ public final class Usage {
 
     /** The number of locks that a session holds or waits for. */
     public int locksOf(String session) {
-        Belongings has = state.sessions().of(session);
-        return has.held().size() + has.waiting().size();
+        SessionResources resources = state.sessions().of(session);
+        return resources.held().size() + resources.waiting().size();
     }
 
     /** The number of handles that a session has open. */

@@ -36,7 +36,7 @@ public record Acl(
 
     /** The approximate heap use in bytes. */
     public long heapBytes() {
-        return isOpen() ? 0 : 24L + Heap.of(read) + Heap.of(write) + Heap.of(change);
+        return isOpen() ? 0 : 24L + ObjectSizes.of(read) + ObjectSizes.of(write) + ObjectSizes.of(change);
     }
 
     /** Adds the three names to a hash. A slash stands for null, because no name of an ACL contains one. */

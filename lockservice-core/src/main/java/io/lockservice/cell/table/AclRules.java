@@ -2,7 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import io.lockservice.wire.Hash64;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class AclRules implements Table {
 
     private void count(Name rule, Acl acl, int sign) {
         sum += sign * hash(rule, acl);
-        heapBytes += sign * (120 + 2L * Heap.of(rule) + acl.heapBytes());
+        heapBytes += sign * (120 + 2L * ObjectSizes.of(rule) + acl.heapBytes());
         Name directory = rule.parent();
         if (directory != null) {
             directories.merge(directory, sign, (before, more) -> before + more == 0 ? null : before + more);
@@ -92,7 +92,7 @@ public final class AclRules implements Table {
         }
         int longest = Math.min(name.path().length(), directory.path().length() + Name.MAX_COMPONENT_BYTES);
         for (int end = longest; end > directory.path().length(); end--) {
-            Name prefix = new Name(name.path().substring(0, end) + Span.ANY_END);
+            Name prefix = new Name(name.path().substring(0, end) + NameRange.ANY_END);
             if (rules.containsKey(prefix)) {
                 return prefix;
             }

@@ -18,7 +18,7 @@ public final class EndedSessions implements Table {
      * @param expired whether its locks get their lock-delay
      * @param left what it still has
      */
-    public record Ended(Session session, boolean expired, Belongings left) {}
+    public record Ended(Session session, boolean expired, SessionResources left) {}
 
     public @Nullable Ended find(String id) {
         return sessions.get(id);

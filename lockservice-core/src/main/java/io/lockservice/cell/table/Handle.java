@@ -42,9 +42,9 @@ public record Handle(
     long heapBytes() {
         return 360
                 + 150L * events.size()
-                + 2L * (Heap.of(id.session()) + Heap.of(id.checkDigits()))
-                + Heap.of(principal)
-                + Heap.of(name);
+                + 2L * (ObjectSizes.of(id.session()) + ObjectSizes.of(id.checkDigits()))
+                + ObjectSizes.of(principal)
+                + ObjectSizes.of(name);
     }
 
     /** A hash of all fields. */

@@ -20,7 +20,7 @@ public final class LivingSessions implements Table {
     private final OwnerBytes charged = new OwnerBytes();
     private int caching;
     /** Only looked up, never iterated. */
-    private final Map<String, Belongings> belongings = new HashMap<>();
+    private final Map<String, SessionResources> resourcesBySession = new HashMap<>();
     /** The number of sessions by {@link SessionOwner}. Its order has no effect on the state. */
     private final Map<String, Integer> owners = new HashMap<>();
 
@@ -33,7 +33,7 @@ public final class LivingSessions implements Table {
 
     public boolean isAlive(String id) {
         // Every call in a session asks, and a hash table is faster than the tree.
-        return belongings.containsKey(id);
+        return resourcesBySession.containsKey(id);
     }
 
     /** The sessions that have ended and still have something. */
@@ -48,13 +48,13 @@ public final class LivingSessions implements Table {
     }
 
     /** What a session has. If it is neither alive nor {@link #ended}, the sets are empty, and changes to them have no effect. */
-    public Belongings of(String id) {
-        Belongings has = belongings.get(id);
-        if (has != null) {
-            return has;
+    public SessionResources of(String id) {
+        SessionResources resources = resourcesBySession.get(id);
+        if (resources != null) {
+            return resources;
         }
         EndedSessions.Ended over = ended.find(id);
-        return over == null ? Belongings.none() : over.left();
+        return over == null ? SessionResources.none() : over.left();
     }
 
     /** The client name of a session that is alive or {@link #ended}. */
@@ -75,7 +75,7 @@ public final class LivingSessions implements Table {
         sum += hash(session) - (before == null ? 0 : hash(before));
         charge(session, session.heapBytes() - (before == null ? 0 : before.heapBytes()));
         caching += (session.caches() ? 1 : 0) - (before != null && before.caches() ? 1 : 0);
-        belongings.computeIfAbsent(session.id(), id -> Belongings.none());
+        resourcesBySession.computeIfAbsent(session.id(), id -> SessionResources.none());
         if (before == null) {
             owners.merge(SessionOwner.of(session.id()), 1, Integer::sum);
         }
@@ -87,7 +87,7 @@ public final class LivingSessions implements Table {
     }
 
     /** Removes a session and returns what it had. */
-    public Belongings remove(String id) {
+    public SessionResources remove(String id) {
         Session gone = sessions.remove(id);
         sum -= gone == null ? 0 : hash(gone);
         if (gone != null) {
@@ -95,8 +95,8 @@ public final class LivingSessions implements Table {
             owners.computeIfPresent(SessionOwner.of(id), (owner, count) -> count == 1 ? null : count - 1);
         }
         caching -= gone != null && gone.caches() ? 1 : 0;
-        Belongings had = belongings.remove(id);
-        return had == null ? Belongings.none() : had;
+        SessionResources had = resourcesBySession.remove(id);
+        return had == null ? SessionResources.none() : had;
     }
 
     public Collection<Session> all() {

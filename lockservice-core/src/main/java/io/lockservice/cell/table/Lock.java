@@ -52,7 +52,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
         @Override
         public long heapBytes() {
-            return 280L + Heap.of(session) + Heap.of(note) + Heap.of(actor);
+            return 280L + ObjectSizes.of(session) + ObjectSizes.of(note) + ObjectSizes.of(actor);
         }
     }
 
@@ -79,7 +79,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
         @Override
         public long heapBytes() {
-            return 330L + Heap.of(client);
+            return 330L + ObjectSizes.of(client);
         }
     }
 
@@ -106,7 +106,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
         @Override
         public long heapBytes() {
-            return 480L + 2L * Heap.of(session) + Heap.of(note) + Heap.of(actor);
+            return 480L + 2L * ObjectSizes.of(session) + ObjectSizes.of(note) + ObjectSizes.of(actor);
         }
 
         public boolean isKept() {
@@ -261,7 +261,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         if (!isInUse() && !before.isInUse()) {
             return 0;
         }
-        long ofName = Heap.of(name);
+        long ofName = ObjectSizes.of(name);
         return IndexedList.charge(before.holders, holders, ofName, owners)
                 + IndexedList.charge(before.queue, queue, 2 * ofName, owners)
                 + IndexedList.charge(before.delays, delays, ofName, owners);

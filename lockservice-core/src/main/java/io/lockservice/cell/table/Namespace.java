@@ -2,7 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
 import io.lockservice.check.Check;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import io.lockservice.wire.WireException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -269,18 +269,18 @@ public final class Namespace implements Table {
 
     /** {@code top} and the names of all nodes below it, children before their parents. */
     public List<Name> subtree(Name top) {
-        List<Name> found = lastIn(Span.below(top), null, Integer.MAX_VALUE);
+        List<Name> found = lastIn(NameRange.below(top), null, Integer.MAX_VALUE);
         found.add(top);
         return found;
     }
 
     /**
-     * The last names that begin with the start of a span, the very last first. So children come before their parents.
+     * The last names that begin with the start of a range, the very last first. So children come before their parents.
      *
      * @param before the name that an earlier call returned last, or null
      */
-    public List<Name> lastIn(Span span, @Nullable Name before, int limit) {
-        NavigableSet<Name> all = span.within(names);
+    public List<Name> lastIn(NameRange range, @Nullable Name before, int limit) {
+        NavigableSet<Name> all = range.within(names);
         Iterator<Name> earlier = (before == null ? all : all.headSet(before, false)).descendingIterator();
         List<Name> found = new ArrayList<>();
         while (found.size() < limit && earlier.hasNext()) {
@@ -289,9 +289,9 @@ public final class Namespace implements Table {
         return found;
     }
 
-    /** Whether a lock in the span is in use. */
-    public boolean hasLockIn(Span span) {
-        return span.coversAny(locksInUse);
+    /** Whether a lock in the range is in use. */
+    public boolean hasLockIn(NameRange range) {
+        return range.coversAny(locksInUse);
     }
 
     /** The locks with a queue or a lock-delay. Callers must not change the set. */

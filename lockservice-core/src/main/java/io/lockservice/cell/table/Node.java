@@ -323,16 +323,16 @@ public record Node(
     /** The ACLs count for each node: it shares them with its directory only until the replica reads a checkpoint. */
     private long textBytes() {
         return acl.heapBytes()
-                + Heap.of(owner)
+                + ObjectSizes.of(owner)
                 + (owner == null ? 0 : 40)
-                + Heap.of(creator)
+                + ObjectSizes.of(creator)
                 + stamp.heapBytes()
-                + Heap.of(ledger);
+                + ObjectSizes.of(ledger);
     }
 
     /** The approximate heap use of a plain node in bytes, with its entries in the namespace. */
     public static long heapBytes(Name name, Content content) {
-        long bytes = 310L + Heap.of(name) + content.length();
+        long bytes = 310L + ObjectSizes.of(name) + content.length();
         if (!isInstanceOfService(name)) {
             return bytes;
         }
@@ -369,7 +369,7 @@ public record Node(
             isInText ^= each == '"' && !isEscaped;
             isEscaped = each == '\\' && !isEscaped;
         }
-        return 1_000 + 4L * Heap.of(name) + 4L * content.length() + 70 * values;
+        return 1_000 + 4L * ObjectSizes.of(name) + 4L * content.length() + 70 * values;
     }
 
     /** A hash of all fields. The content is represented by its checksum. */

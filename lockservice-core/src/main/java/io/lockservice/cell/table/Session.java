@@ -60,9 +60,9 @@ public record Session(
      * lease and the acknowledgements at the leader, because every replica may come to lead.
      */
     public long heapBytes() {
-        long bytes = 900 + 2L * Heap.of(id) + Heap.of(client) + Heap.of(principal);
+        long bytes = 900 + 2L * ObjectSizes.of(id) + ObjectSizes.of(client) + ObjectSizes.of(principal);
         for (Map.Entry<String, String> each : metadata.entrySet()) {
-            bytes += 56 + Heap.of(each.getKey()) + Heap.of(each.getValue());
+            bytes += 56 + ObjectSizes.of(each.getKey()) + ObjectSizes.of(each.getValue());
         }
         return bytes;
     }

@@ -32,6 +32,6 @@ public record Stamp(
     }
 
     long heapBytes() {
-        return !isKnown() ? 0 : 32 + (ClientCall.ANONYMOUS.equals(modifiedBy) ? 0 : Heap.of(modifiedBy));
+        return !isKnown() ? 0 : 32 + (ClientCall.ANONYMOUS.equals(modifiedBy) ? 0 : ObjectSizes.of(modifiedBy));
     }
 }

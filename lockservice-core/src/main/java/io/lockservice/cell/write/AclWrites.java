@@ -22,7 +22,7 @@ import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.request.Right;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,15 +49,15 @@ final class AclWrites {
                             + " now; read, decide, try again",
                     new Problem.Current(node.stat())));
         }
-        Span span = Span.of(request);
-        if (span != null && change.isWhole() && state.pendingWork().isLarge(span)) {
+        NameRange range = NameRange.of(request);
+        if (range != null && change.isWhole() && state.pendingWork().isLarge(range)) {
             change.leaveTree();
             return Queries.aclOf(node);
         }
         NamedAcls acls = new NamedAcls(name, request.read(), request.write(), request.change());
         Reply reply = setTop(acls, change);
-        if (span != null) {
-            spread(acls, state.namespace().lastIn(span, null, Integer.MAX_VALUE), change);
+        if (range != null) {
+            spread(acls, state.namespace().lastIn(range, null, Integer.MAX_VALUE), change);
         }
         return reply;
     }
@@ -105,7 +105,7 @@ final class AclWrites {
 
     /** The directory of a rule is permanent. Otherwise each first lock in it would change the directory above, which others may cache. */
     Reply setRule(NamedAcls rule, Change change) {
-        Name home = Span.homeOf(rule.name());
+        Name home = NameRange.homeOf(rule.name());
         Node node = state.namespace().find(home);
         Problem obstacle = whyNoRule(rule.name(), node);
         if (obstacle != null) {
@@ -120,21 +120,21 @@ final class AclWrites {
         state.keepForGood(
                 node == null || node.isDirectory() ? home : Check.present(home.parent(), "a file is in a directory"),
                 change);
-        Span span = Span.ofRule(rule.name());
-        boolean isPrefix = Span.isPrefix(rule.name());
-        if (state.pendingWork().isLarge(span)) {
+        NameRange range = NameRange.ofRule(rule.name());
+        boolean isPrefix = NameRange.isPrefix(rule.name());
+        if (state.pendingWork().isLarge(range)) {
             change.leaveTree();
             spreadRule(rule, isPrefix ? List.of() : List.of(home), change);
         } else {
-            for (Name top : isPrefix ? childrenIn(span, home) : List.of(home)) {
+            for (Name top : isPrefix ? childrenIn(range, home) : List.of(home)) {
                 spreadRule(rule, state.namespace().subtree(top), change);
             }
         }
         return new Reply.Done();
     }
 
-    private List<Name> childrenIn(Span span, Name directory) {
-        return state.namespace().lastIn(span, null, Integer.MAX_VALUE).stream()
+    private List<Name> childrenIn(NameRange range, Name directory) {
+        return state.namespace().lastIn(range, null, Integer.MAX_VALUE).stream()
                 .filter(name -> directory.equals(name.parent()))
                 .sorted()
                 .toList();
@@ -147,7 +147,7 @@ final class AclWrites {
             return Problem.badField(
                     "name", "a cell has at most " + AclRules.MOST + " rules; remove one, or use a prefix");
         }
-        return home == null || Span.isPrefix(rule) ? state.whyNoParents(rule, true) : null;
+        return home == null || NameRange.isPrefix(rule) ? state.whyNoParents(rule, true) : null;
     }
 
     /** Gives the ACLs of a recursive request to some of the nodes below its top. */

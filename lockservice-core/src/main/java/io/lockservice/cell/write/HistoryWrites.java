@@ -7,7 +7,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.history.HistoryRule;
 import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.HistoryRules;
-import io.lockservice.cell.history.Mark;
+import io.lockservice.cell.history.RevisionAndTime;
 import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
@@ -32,7 +32,7 @@ final class HistoryWrites {
         if (obstacle != null) {
             return new Reply.Failed(obstacle);
         }
-        Mark now = touch(change);
+        RevisionAndTime now = touch(change);
         history.begin(now);
         history.setRule(rule, now);
         return new Reply.Done();
@@ -110,8 +110,8 @@ final class HistoryWrites {
         return new Reply.Done();
     }
 
-    private static Mark touch(Change change) {
+    private static RevisionAndTime touch(Change change) {
         change.touch();
-        return new Mark(change.revision(), change.timeMs());
+        return new RevisionAndTime(change.revision(), change.timeMs());
     }
 }

@@ -10,7 +10,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.EndedSessions;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
@@ -125,7 +125,7 @@ final class SessionWrites {
      * @param expired selects the sessions whose locks stay blocked for their lock-delay
      */
     private void end(List<Session> sessions, Change change, Predicate<Session> expired) {
-        Map<Session, Belongings> had = new LinkedHashMap<>();
+        Map<Session, SessionResources> had = new LinkedHashMap<>();
         List<Handle> open = new ArrayList<>();
         for (Session session : sessions) {
             change.ended(session.id());
@@ -149,7 +149,7 @@ final class SessionWrites {
         EndedSessions.Ended ended = List.copyOf(all.all()).get(Math.floorMod(turn, all.size()));
         int size = state.pendingWork().chunkSize();
         List<Handle> open = state.handles().of(ended.session().id(), size);
-        Belongings chunk = Belongings.none();
+        SessionResources chunk = SessionResources.none();
         int work = open.size();
         for (Optional<Name> last = ended.left().last();
                 last.isPresent() && work < size;
@@ -174,7 +174,7 @@ final class SessionWrites {
         }
     }
 
-    private void take(Map<Session, Belongings> had, List<Handle> open, Change change, Predicate<Session> expired) {
+    private void take(Map<Session, SessionResources> had, List<Handle> open, Change change, Predicate<Session> expired) {
         // Otherwise a handle of one session could keep a node that another one owns.
         open.forEach(state.handles()::remove);
         TreeSet<Name> locks = new TreeSet<>();

@@ -48,9 +48,9 @@ final class TreeWrites {
         Name reached = chunk.isEmpty() ? null : chunk.get(chunk.size() - 1);
         ClientCall call = tree.command().call();
         if (tree.deletes() && state.has(Feature.HISTORY_NOTES)) {
-            change.deleteChunkOf(tree.span().top());
+            change.deleteChunkOf(tree.range().top());
         }
-        if (tree.deletes() && evicts(reached == null ? tree.span().top() : reached, change)) {
+        if (tree.deletes() && evicts(reached == null ? tree.range().top() : reached, change)) {
             return null;
         } else if (tree.isAllowed()) {
             change(tree.operation(), chunk, change);
@@ -88,8 +88,8 @@ final class TreeWrites {
     }
 
     private boolean hasMore(Tree tree, Name reached) {
-        return !state.namespace().lastIn(tree.span(), reached, 1).isEmpty()
-                || (tree.deletes() && crowded(tree.span().top()) != null);
+        return !state.namespace().lastIn(tree.range(), reached, 1).isEmpty()
+                || (tree.deletes() && crowded(tree.range().top()) != null);
     }
 
     private void change(Operation operation, List<Name> chunk, Change change) {

@@ -4,7 +4,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.check.Check;
 import java.util.ArrayDeque;
@@ -118,12 +118,12 @@ public final class WaitCycle {
 
     /** The locks that a session waits for, and those that it holds and others may wait for. */
     private List<Name> contendedOf(String session) {
-        Belongings has = state.sessions().of(session);
+        SessionResources resources = state.sessions().of(session);
         Set<Name> contended = state.namespace().contended();
-        Stream<Name> held = has.held().size() <= contended.size()
-                ? has.held().stream()
-                : contended.stream().filter(has.held()::contains);
-        return Stream.concat(held, has.waiting().stream()).toList();
+        Stream<Name> held = resources.held().size() <= contended.size()
+                ? resources.held().stream()
+                : contended.stream().filter(resources.held()::contains);
+        return Stream.concat(held, resources.waiting().stream()).toList();
     }
 
     private static int placeIn(Lock lock, String session) {

@@ -7,7 +7,7 @@ import io.lockservice.api.codec.CallLengths;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.forecast.Forecast;
+import io.lockservice.cell.forecast.WriteCostEstimator;
 import io.lockservice.cell.forecast.ReadBytes;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.state.Usage;
@@ -127,7 +127,7 @@ public final class MemoryAdmission implements Duty {
     public Problem tooLargeNow(PendingCall read) {
         return tooLarge(
                 read,
-                state.forecast()
+                state.costEstimator()
                         .readBytes(read.footprint(), read.call().principal(), name -> ReadBytes.Written.NOTHING));
     }
 
@@ -146,7 +146,7 @@ public final class MemoryAdmission implements Duty {
     @Nullable
     Problem refusal(PendingCall write) {
         ClientCall call = write.call();
-        Forecast forecast = state.forecast();
+        WriteCostEstimator costEstimator = state.costEstimator();
         long limit = host.heapLimitBytes();
         long readBytes = readBytes(write);
         Problem tooLarge = tooLarge(write, readBytes);
@@ -155,7 +155,7 @@ public final class MemoryAdmission implements Duty {
         }
         if (readBytes > Outcome.LARGE_BYTES
                 && call.idempotency() != null
-                && forecast.largeKeyBytes() + FairLimiter.leftBy(state.usage().largeOutcomeBytesOf(call)) > limit / 2) {
+                && costEstimator.largeKeyBytes() + FairLimiter.leftBy(state.usage().largeOutcomeBytesOf(call)) > limit / 2) {
             return LARGE_OUTCOMES;
         }
         if (hasTooManyEvents(limit)
@@ -165,7 +165,7 @@ public final class MemoryAdmission implements Duty {
         }
         long beyond = state.firmHeapBytes() - limit;
         // A recursive write is small, but can add any amount.
-        if (write.footprint().any(each -> each.span() != null && each.addsData()) && beyond + addedBytes(write) > 0) {
+        if (write.footprint().any(each -> each.range() != null && each.addsData()) && beyond + addedBytes(write) > 0) {
             return NO_SPACE;
         }
         boolean isFull = beyond >= 0 || host.isHeapFull();
@@ -173,9 +173,9 @@ public final class MemoryAdmission implements Duty {
         // Only a write makes the cell forget the outcomes that its replica has delivered. They must not keep all writes
         // out.
         if ((!isFull && !isBeyondShare)
-                || forecast.forgetsOutcomes(write.requestId(), Math.max(0, beyond) + limit / IN_FLIGHT_SHARE)) {
+                || costEstimator.forgetsOutcomes(write.requestId(), Math.max(0, beyond) + limit / IN_FLIGHT_SHARE)) {
             return null;
-        } else if (forecast.onlyChangesStatus(write.footprint())) {
+        } else if (costEstimator.onlyChangesStatus(write.footprint())) {
             return hasRoomForStatus(write, limit) ? null : STATUS_RESERVE_USED;
         } else if (!isFull) {
             return removesSomething(write) ? null : SHARE_USED;
@@ -195,7 +195,7 @@ public final class MemoryAdmission implements Duty {
             return true;
         }
         String owner = Usage.ownerOf(call);
-        boolean isLong = state.forecast().statusBytes(write.footprint()) > SHORT_STATUS_BYTES;
+        boolean isLong = state.costEstimator().statusBytes(write.footprint()) > SHORT_STATUS_BYTES;
         if (isLong && (isReserveUsed(limit) || state.usage().heapBytesOf(owner) > limit / 2)) {
             return false;
         } else if (call.idempotency() == null || !isReserveUsed(limit)) {
@@ -217,7 +217,7 @@ public final class MemoryAdmission implements Duty {
         if (write != lastWrite || state.revision() != lastRevision) {
             lastWrite = write;
             lastRevision = state.revision();
-            lastAddedBytes = state.forecast().addedBytes(write.footprint());
+            lastAddedBytes = state.costEstimator().addedBytes(write.footprint());
         }
         return lastAddedBytes;
     }
@@ -230,7 +230,7 @@ public final class MemoryAdmission implements Duty {
             return false;
         }
         String owner = Usage.ownerOf(write.call());
-        return state.forecast().grows(write.footprint(), write.call().session())
+        return state.costEstimator().grows(write.footprint(), write.call().session())
                 ? freeBytes - addedBytes < FairLimiter.leftBy(state.usage().heapBytesOf(owner) + addedBytes)
                 : write.call().idempotency() != null
                         && freeBytes < FairLimiter.leftBy(state.usage().outcomeBytesOf(owner));
@@ -238,8 +238,8 @@ public final class MemoryAdmission implements Duty {
 
     /** The room for a status was counted with its instance. */
     boolean grows(PendingCall write) {
-        return state.forecast().grows(write.footprint(), write.call().session())
-                && !state.forecast().onlyChangesStatus(write.footprint());
+        return state.costEstimator().grows(write.footprint(), write.call().session())
+                && !state.costEstimator().onlyChangesStatus(write.footprint());
     }
 
     private boolean isReserveUsed(long limit) {
@@ -247,7 +247,7 @@ public final class MemoryAdmission implements Duty {
     }
 
     private boolean removesSomething(PendingCall write) {
-        return !grows(write) && state.forecast().removesSomething(write.call(), write.footprint());
+        return !grows(write) && state.costEstimator().removesSomething(write.call(), write.footprint());
     }
 
     /** Without a limit in the state, the event log keeps a fixed number of events. Only shorter ones make it smaller. */
@@ -263,7 +263,7 @@ public final class MemoryAdmission implements Duty {
 
     /** All earlier commands are in the state or among the proposed writes, so no file can be longer when this one is applied. */
     private long readBytes(PendingCall write) {
-        return state.forecast().readBytes(write.footprint(), write.call().principal(), proposed::writtenTo);
+        return state.costEstimator().readBytes(write.footprint(), write.call().principal(), proposed::writtenTo);
     }
 
     ProposedWrites.Cost cost(PendingCall write) {
@@ -274,7 +274,7 @@ public final class MemoryAdmission implements Duty {
     /** A transaction that is repeated gets its first reply again, whatever the files contain now. */
     private long replyBytes(PendingCall write) {
         return write.footprint().isTransaction()
-                ? Math.max(readBytes(write), state.forecast().repeatedBytes(write.call()))
+                ? Math.max(readBytes(write), state.costEstimator().repeatedBytes(write.call()))
                 : 0;
     }
 
@@ -289,7 +289,7 @@ public final class MemoryAdmission implements Duty {
         }
         // The cell keeps the outcomes of a replica's calls as long as an older call of that replica is open.
         if (replyBytes(write) > Outcome.LARGE_BYTES
-                && state.forecast().leavesLargeOutcomes(write.requestId(), limit / RESERVE_SHARE)) {
+                && state.costEstimator().leavesLargeOutcomes(write.requestId(), limit / RESERVE_SHARE)) {
             return TOO_MANY;
         }
         if (proposed.bytes() == 0) {

@@ -68,7 +68,7 @@ final class Quotas {
                     refused = refusal(each.getKey(), own - reserved.of(each.getKey()), call, delta);
                 }
                 if (refused != null) {
-                    return state.forecast().onlyChangesStatus(write.footprint()) ? null : refused;
+                    return state.costEstimator().onlyChangesStatus(write.footprint()) ? null : refused;
                 }
             }
         }

@@ -117,7 +117,7 @@ public final class WriteAdmission {
                 || (operation.request() instanceof Request.MakeDirectory make && make.ephemeral());
     }
 
-    /** A member that goes back to an earlier version could not read the command. */
+    /** Refuses a write that needs a feature which the cell has not enabled. After a downgrade, a member could not decode its command. */
     private @Nullable Problem unknownFeature(PendingCall write) {
         Feature needed = write.footprint().feature();
         if (needed == null || host.has(needed)) {

@@ -3,7 +3,7 @@ package io.lockservice.leader.cache;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.leader.cache.WriteSet.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -137,7 +137,7 @@ public final class CacheEntries {
     }
 
     private static long heapBytes(Part part) {
-        long bytes = 450L + Heap.of(part.name());
+        long bytes = 450L + ObjectSizes.of(part.name());
         // Such a name may be in the index of absent names too.
         return CreateFile.sequenceOf(part.name()) == null ? bytes : 2 * bytes;
     }

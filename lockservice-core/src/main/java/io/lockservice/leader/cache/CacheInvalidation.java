@@ -4,7 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.cell.command.Command;
 import io.lockservice.leader.cache.WriteSet.Part;
 import io.lockservice.leader.step.Proposals;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -95,7 +95,7 @@ final class CacheInvalidation {
             if (part == null || !part.name().path().startsWith(search.top().path())) {
                 searches.remove();
                 searched = null;
-            } else if (Span.below(search.top()).covers(part.name())
+            } else if (NameRange.below(search.top()).covers(part.name())
                     && search.mayChange().test(part.name())) {
                 toTell.add(part);
             }

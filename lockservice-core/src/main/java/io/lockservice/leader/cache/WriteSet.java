@@ -8,7 +8,7 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -92,7 +92,7 @@ public final class WriteSet {
             roots.add(operation.node());
         } else if (operation.changesNode() && !operation.does(Action.CREATE_NUMBERED)) {
             node(operation.node(), operation.does(Action.DELETE));
-            if (operation.span() != null) {
+            if (operation.range() != null) {
                 tree(operation.node());
             }
         }
@@ -155,7 +155,7 @@ public final class WriteSet {
     }
 
     private void tree(Name top) {
-        if (state.pendingWork().isLarge(Span.below(top))) {
+        if (state.pendingWork().isLarge(NameRange.below(top))) {
             searches.add(new Search(top, name -> true));
         } else {
             state.subtree(top).forEach(this::both);

@@ -8,7 +8,7 @@ import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.state.PendingWork;
 import io.lockservice.leader.call.PendingCall;
 import io.lockservice.request.Operation;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.TreeSet;
 
 /**
@@ -52,7 +52,7 @@ final class Backpressure {
 
     /** Whether the call has to wait for its turn. */
     boolean slows(PendingCall call) {
-        return state.forecast().hasManyWatchers(call.call().request())
+        return state.costEstimator().hasManyWatchers(call.call().request())
                 || (!watched.isEmpty() && call.footprint().any(this::reachesWatched));
     }
 
@@ -63,9 +63,9 @@ final class Backpressure {
     }
 
     private boolean reachesWatched(Operation operation) {
-        Span span = operation.span();
+        NameRange range = operation.range();
         return operation.changesNode()
-                && (reachesWatched(operation.node()) || (span != null && span.coversAny(watched)));
+                && (reachesWatched(operation.node()) || (range != null && range.coversAny(watched)));
     }
 
     /** A write can create or remove the directories above its node, up to the first permanent one. */

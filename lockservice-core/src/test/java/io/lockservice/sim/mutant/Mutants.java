@@ -173,7 +173,7 @@ final class Mutants {
             // Deadlines
             new Mutant(
                     "a replica at rest waits for a message",
-                    "replica/Pace",
+                    "replica/DeadlineCheckSchedule",
                     "Math.max(tickNanos, Math.min(restNanos, LONGEST_REST_NANOS));",
                     "3_600_000_000_000L;"),
             new Mutant(
@@ -236,8 +236,8 @@ final class Mutants {
             new Mutant(
                     "a piece of an event begins again with the first watcher",
                     "cell/event/Deliveries",
-                    "undelivered.reached(reached);",
-                    "undelivered.reached(delivery.reached().isEmpty() ? \" \" : reached);"),
+                    "pendingDeliveries.reached(reached);",
+                    "pendingDeliveries.reached(delivery.reached().isEmpty() ? \" \" : reached);"),
             new Mutant(
                     "a new watcher gets an earlier event",
                     "cell/compat/CommandConflicts",

@@ -18,7 +18,7 @@ import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.security.Access;
 import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import io.lockservice.server.security.Identity;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
@@ -100,7 +100,7 @@ public final class Caller {
         }
     }
 
-    /** The same for a request on a channel, whose handshake has named the program. */
+    /** Records a request on a channel if it has no credentials. The {@code User-Agent} comes from the channel's handshake. */
     public void noteIfAnonymous() {
         noteIfAnonymous(lastUserAgent);
     }
@@ -193,14 +193,14 @@ public final class Caller {
      * @param reason why the caller makes the call, in its own words; may be empty
      */
     public Runnable call(
-            ClientCall call, String reason, long line, long timeoutMs, long maxStaleMs, Consumer<Answer> next) {
+            ClientCall call, String reason, long orderingKey, long timeoutMs, long maxStaleMs, Consumer<Answer> next) {
         checkAccess(call);
-        if (!Audited.canConcern(call.request())) {
-            return admission.calls.callOn(line, call, timeoutMs, maxStaleMs, next);
+        if (!AuditDescription.canConcern(call.request())) {
+            return admission.calls.callOn(orderingKey, call, timeoutMs, maxStaleMs, next);
         }
         Audit.Expected expected =
                 admission.audit.expect(new Audit.Author(identity(), address, reason, call.trace()), call);
-        Runnable gone = admission.calls.callOn(line, call, timeoutMs, maxStaleMs, answer -> {
+        Runnable gone = admission.calls.callOn(orderingKey, call, timeoutMs, maxStaleMs, answer -> {
             expected.ended(answer.reply());
             next.accept(answer);
         });
@@ -260,7 +260,7 @@ public final class Caller {
     // The audit log
 
     /** Records an action that is no call to the replica. */
-    public void record(Audited action, String outcome, @Nullable TraceId trace) {
+    public void record(AuditDescription action, String outcome, @Nullable TraceId trace) {
         admission.audit.record(identity(), address, action, outcome, trace);
     }
 
@@ -271,9 +271,9 @@ public final class Caller {
      * @param request what the replica has refused, or null if the request did not get so far
      * @param asked the request in the words of its port. An empty target stands for the node that was refused
      */
-    public void refused(Problem problem, @Nullable Request request, Audited asked, @Nullable TraceId trace) {
+    public void refused(Problem problem, @Nullable Request request, AuditDescription asked, @Nullable TraceId trace) {
         ProblemCode code = problem.code();
-        Audited audited = request == null ? null : Audited.of(request, identity());
+        AuditDescription audited = request == null ? null : AuditDescription.of(request, identity());
         if (audited != null) {
             record(audited.because(asked.reason()), code.label(), trace);
         } else if (code == ProblemCode.PERMISSION_DENIED || code == ProblemCode.UNAUTHENTICATED) {
@@ -282,13 +282,13 @@ public final class Caller {
         admission.refusals.refused(problem, this);
     }
 
-    private static Audited withNode(Audited asked, @Nullable Name node) {
+    private static AuditDescription withNode(AuditDescription asked, @Nullable Name node) {
         if (node == null) {
             return asked;
         }
         return asked.target().isEmpty()
-                ? new Audited(asked.action(), node.path(), asked.reason(), Map.of())
-                : new Audited(asked.action(), asked.target(), asked.reason(), Map.of("node", node.path()));
+                ? new AuditDescription(asked.action(), node.path(), asked.reason(), Map.of())
+                : new AuditDescription(asked.action(), asked.target(), asked.reason(), Map.of("node", node.path()));
     }
 
     /** Null if there is none, or if the problem could belong to either branch of a transaction. */

@@ -7,7 +7,7 @@ import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.ChosenLog;
 import io.lockservice.log.LogEntry;
-import io.lockservice.server.storage.StoppedData;
+import io.lockservice.server.storage.OfflineDataReader;
 import java.io.IOException;
 import java.util.List;
 
@@ -29,7 +29,7 @@ record BackupCutoff(long slot, long timeMs) {
      * @throws BackupRefused if {@code data} do not have that state. An older state is never returned in its place
      * @throws CommandFailed if a command before this point throws
      */
-    RestoredCheckpoint stateIn(StoppedData data) throws IOException {
+    RestoredCheckpoint stateIn(OfflineDataReader data) throws IOException {
         // Ends at the latest with the empty state of slot 0.
         for (long startSlot : data.startSlots().headSet(slot, false).descendingSet()) {
             RestoredCheckpoint start = data.stateAfter(startSlot);
@@ -68,7 +68,7 @@ record BackupCutoff(long slot, long timeMs) {
         }
     }
 
-    private void refuseUnlessReached(StoppedData data, ChosenLog log, long lastTimeMs) throws IOException {
+    private void refuseUnlessReached(OfflineDataReader data, ChosenLog log, long lastTimeMs) throws IOException {
         long next = log.slot() + 1;
         if (next != slot && !log.wasDeclined()) {
             refuseIncomplete(data, log);
@@ -89,7 +89,7 @@ record BackupCutoff(long slot, long timeMs) {
     }
 
     /** The log has ended before this point. Refuses if the replica once knew more. */
-    private static void refuseIncomplete(StoppedData data, ChosenLog log) throws IOException {
+    private static void refuseIncomplete(OfflineDataReader data, ChosenLog log) throws IOException {
         for (long later : data.startSlots().tailSet(log.slot(), false)) {
             RestoredCheckpoint sound = data.stateAfter(later);
             if (sound != null && !data.isJournalDamaged()) {

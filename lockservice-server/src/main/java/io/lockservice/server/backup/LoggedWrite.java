@@ -69,7 +69,7 @@ record LoggedWrite(
     }
 
     private static String asked(Operation write) {
-        String kind = write.does(Action.DELETE) && write.span() != null ? "delete-tree" : kind(write.request());
+        String kind = write.does(Action.DELETE) && write.range() != null ? "delete-tree" : kind(write.request());
         return write.target().isEmpty() ? kind : kind + " " + write.target();
     }
 

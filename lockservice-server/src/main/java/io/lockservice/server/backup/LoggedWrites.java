@@ -9,7 +9,7 @@ import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.ChosenLog;
 import io.lockservice.log.LogEntry;
-import io.lockservice.server.storage.StoppedData;
+import io.lockservice.server.storage.OfflineDataReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,7 +45,7 @@ final class LoggedWrites {
     }
 
     /** Passes the writes from {@code fromSlot} on to {@code reader}, in the order of the log. */
-    static LoggedWrites read(StoppedData data, long fromSlot, Consumer<LoggedWrite> reader) throws IOException {
+    static LoggedWrites read(OfflineDataReader data, long fromSlot, Consumer<LoggedWrite> reader) throws IOException {
         LoggedWrites writes = new LoggedWrites(fromSlot, reader);
         List<LogEntry> undecided = List.of();
         for (long slot : data.startSlots()) {

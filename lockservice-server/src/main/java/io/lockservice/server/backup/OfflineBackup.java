@@ -9,7 +9,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.Invocation;
-import io.lockservice.server.storage.StoppedData;
+import io.lockservice.server.storage.OfflineDataReader;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.text.ControlCharacters;
@@ -29,10 +29,10 @@ import java.util.function.Consumer;
  * those steps, and writes no backup if they fail.
  */
 public final class OfflineBackup {
-    private final StoppedData data;
+    private final OfflineDataReader data;
     private final Consumer<String> out;
 
-    private OfflineBackup(StoppedData data, Consumer<String> out) {
+    private OfflineBackup(OfflineDataReader data, Consumer<String> out) {
         this.data = data;
         this.out = line -> out.accept(ControlCharacters.escaped(line));
     }
@@ -47,7 +47,7 @@ public final class OfflineBackup {
     public static void run(Invocation.Backup asked, Consumer<String> out) throws IOException {
         CellConfig config = asked.config();
         Integer limit = config == null ? null : config.settings().getInt(FILES_MAX_CONTENT_BYTES);
-        try (StoppedData data = StoppedData.open(asked.data(), limit)) {
+        try (OfflineDataReader data = OfflineDataReader.open(asked.data(), limit)) {
             OfflineBackup command = new OfflineBackup(data, out);
             Path to = asked.to();
             if (to == null) {

@@ -13,7 +13,7 @@ final class ReplyLimit extends ChannelInboundHandlerAdapter {
     static final ProbeResult TOO_LONG = ProbeResult.unreached("the reply to the check is too long");
     static final int MOST_HEADER_BYTES = 16 << 10;
 
-    /** Of lines, frames or records. Tiny ones take far more CPU time than their bytes suggest. */
+    /** The reply to a health check may have at most this many lines, frames or records. Tiny ones take far more CPU time than their bytes suggest. */
     static final int MOST_PARTS = 128;
 
     private final Promise<ProbeResult> outcome;

@@ -26,8 +26,8 @@ public interface ReplicaCalls extends ReplicaView {
      */
     Runnable call(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer);
 
-    /** Same as {@link #call}, on a {@linkplain io.lockservice.replica.Input.Called#line line}. */
-    default Runnable callOn(long line, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+    /** Same as {@link #call}, with an {@linkplain io.lockservice.replica.Input.Called#orderingKey ordering key}. */
+    default Runnable callOn(long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
         return call(call, timeoutMs, maxStaleMs, answer);
     }
 

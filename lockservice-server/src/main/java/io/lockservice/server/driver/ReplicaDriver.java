@@ -270,24 +270,24 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public Runnable call(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
-        return callOn(Input.Called.NO_LINE, call, timeoutMs, maxStaleMs, answer);
+        return callOn(Input.Called.NO_ORDERING_KEY, call, timeoutMs, maxStaleMs, answer);
     }
 
     @Override
-    public Runnable callOn(long line, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+    public Runnable callOn(long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
         AtomicLong callId = new AtomicLong();
-        onLoop(() -> callId.set(callHere(line, call, timeoutMs, maxStaleMs, answer)));
+        onLoop(() -> callId.set(callHere(orderingKey, call, timeoutMs, maxStaleMs, answer)));
         return () -> onLoop(() -> gone(callId.get()));
     }
 
-    private long callHere(long line, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+    private long callHere(long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
         if (stopped) {
             tell(answer, stoppedAnswer());
             return 0;
         }
         long callId = ++lastCallId;
         open.put(callId, answer);
-        add(new Input.Called(callId, call, timeoutMs, maxStaleMs, line));
+        add(new Input.Called(callId, call, timeoutMs, maxStaleMs, orderingKey));
         return callId;
     }
 

@@ -3,7 +3,7 @@ package io.lockservice.server.http;
 import io.lockservice.server.http.channel.ChannelMetrics;
 import io.lockservice.server.http.exchange.AnswerMetrics;
 import io.lockservice.server.http.resource.cell.CellResource;
-import io.lockservice.server.http.resource.monitoring.CellHistory;
+import io.lockservice.server.http.resource.monitoring.RequestStatsResource;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public interface HttpMetrics extends ChannelMetrics, AnswerMetrics {
     String text();
 
     /** Requests and latency of the last hour, oldest first. */
-    List<CellHistory.Sample> history();
+    List<RequestStatsResource.Sample> history();
 
     /** What this replica's bus knows of another replica; null if nothing. */
     default CellResource.@Nullable Link link(int peer) {

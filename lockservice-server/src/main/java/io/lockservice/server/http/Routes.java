@@ -41,7 +41,7 @@ import io.lockservice.server.http.resource.lock.HandlesResource;
 import io.lockservice.server.http.resource.lock.LocksResource;
 import io.lockservice.server.http.resource.lock.SequencersResource;
 import io.lockservice.server.http.resource.lock.SessionsResource;
-import io.lockservice.server.http.resource.monitoring.CellHistory;
+import io.lockservice.server.http.resource.monitoring.RequestStatsResource;
 import io.lockservice.server.http.resource.monitoring.HealthResource;
 import io.lockservice.server.http.resource.monitoring.MayStopResource;
 import io.lockservice.server.http.resource.monitoring.MetricsResource;
@@ -89,7 +89,7 @@ final class Routes {
                 view::uncheckedInstances,
                 httpMetrics::link);
         var backups = new CheckpointDownload(settings.cell());
-        var history = new CellHistory(settings.replica(), httpMetrics::history);
+        var history = new RequestStatsResource(settings.replica(), httpMetrics::history);
         var quotas = new QuotasResource(admission, settings.replica(), settings.values());
         var health = new HealthResource(server.replica());
         var mayStop = new MayStopResource(admission, settings.replica(), settings.values());

@@ -1,6 +1,6 @@
 package io.lockservice.server.metrics;
 
-import io.lockservice.server.http.resource.monitoring.CellHistory;
+import io.lockservice.server.http.resource.monitoring.RequestStatsResource;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,7 +31,7 @@ final class RecentRequests {
     private final LongAdder failed = new LongAdder();
     private final Recorder answers = new Recorder(MOST_NANOS, PRECISION);
     private final Histogram ofInterval = answers.getIntervalHistogram();
-    private final Deque<CellHistory.Sample> samples = new ArrayDeque<>();
+    private final Deque<RequestStatsResource.Sample> samples = new ArrayDeque<>();
 
     /** The number of the current interval since 1970. */
     private volatile long interval;
@@ -42,7 +42,7 @@ final class RecentRequests {
     }
 
     private long now() {
-        return clock.millis() / CellHistory.INTERVAL_MS;
+        return clock.millis() / RequestStatsResource.INTERVAL_MS;
     }
 
     void ended(boolean hasFailed) {
@@ -59,7 +59,7 @@ final class RecentRequests {
     }
 
     /** The intervals that are over, oldest first. */
-    List<CellHistory.Sample> samples() {
+    List<RequestStatsResource.Sample> samples() {
         moveOn();
         synchronized (samples) {
             return List.copyOf(samples);
@@ -79,23 +79,23 @@ final class RecentRequests {
             return;
         }
         answers.getIntervalHistogramInto(ofInterval);
-        add(new CellHistory.Sample(
-                interval * CellHistory.INTERVAL_MS,
+        add(new RequestStatsResource.Sample(
+                interval * RequestStatsResource.INTERVAL_MS,
                 requests.sumThenReset(),
                 failed.sumThenReset(),
                 percentile(MEDIAN),
                 percentile(SLOWEST_PERCENT)));
-        for (long quiet = Math.max(interval + 1, next - CellHistory.MOST_SAMPLES); quiet < next; quiet++) {
-            add(new CellHistory.Sample(quiet * CellHistory.INTERVAL_MS, 0, 0, Double.NaN, Double.NaN));
+        for (long quiet = Math.max(interval + 1, next - RequestStatsResource.MOST_SAMPLES); quiet < next; quiet++) {
+            add(new RequestStatsResource.Sample(quiet * RequestStatsResource.INTERVAL_MS, 0, 0, Double.NaN, Double.NaN));
         }
         // If the clock was set back, the intervals that come again replace the earlier ones.
-        samples.removeIf(each -> each.atMs() >= next * CellHistory.INTERVAL_MS);
+        samples.removeIf(each -> each.atMs() >= next * RequestStatsResource.INTERVAL_MS);
         interval = next;
     }
 
-    private void add(CellHistory.Sample sample) {
+    private void add(RequestStatsResource.Sample sample) {
         samples.add(sample);
-        if (samples.size() > CellHistory.MOST_SAMPLES) {
+        if (samples.size() > RequestStatsResource.MOST_SAMPLES) {
             samples.remove();
         }
     }

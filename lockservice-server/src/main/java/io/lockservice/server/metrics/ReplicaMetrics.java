@@ -6,7 +6,7 @@ import io.lockservice.server.bus.BusStatus;
 import io.lockservice.server.dns.DnsMetrics;
 import io.lockservice.server.http.HttpMetrics;
 import io.lockservice.server.http.resource.cell.CellResource;
-import io.lockservice.server.http.resource.monitoring.CellHistory;
+import io.lockservice.server.http.resource.monitoring.RequestStatsResource;
 import io.lockservice.server.zookeeper.ServerStats;
 import io.lockservice.settings.Setting;
 import io.micrometer.core.instrument.Counter;
@@ -198,7 +198,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     }
 
     @Override
-    public List<CellHistory.Sample> history() {
+    public List<RequestStatsResource.Sample> history() {
         return recent.samples();
     }
 

@@ -8,7 +8,7 @@ import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.DirectoryIdentity;
 import io.lockservice.server.storage.DirectoryLock;
-import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.UnusableDataException;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.Volume;
@@ -33,7 +33,7 @@ public final class DirectoryOpener {
      * not exist or is empty.
      *
      * @param cell the name of the cell, on one line
-     * @throws RefusedData if the directory belongs to another replica, has an unknown format or a damaged identity, or
+     * @throws UnusableDataException if the directory belongs to another replica, has an unknown format or a damaged identity, or
      *     contains other files
      * @throws DataDirectoryException if it is in use or cannot be written
      */
@@ -68,7 +68,7 @@ public final class DirectoryOpener {
                         .noneMatch(each -> each.hasDraft(name) || (each.hasName(name) && !each.isData())))
                 .toList();
         if (!names.isEmpty()) {
-            throw new RefusedData("The directory " + directory + " is not empty and is not a data directory of"
+            throw new UnusableDataException("The directory " + directory + " is not empty and is not a data directory of"
                     + " lockservice (it has no file '" + DataFile.IDENTITY.fileName() + "', but "
                     + names.stream().limit(3).collect(Collectors.joining(", "))
                     + "): name an empty directory or one that does not exist.");
@@ -79,7 +79,7 @@ public final class DirectoryOpener {
     private static DirectoryIdentity prepare(Path directory, String cell, int replicaId) throws IOException {
         RestoredDirectory.refuseUnfinished(directory);
         PutBack.finish(directory);
-        SetAside.finish(directory);
+        Quarantine.finish(directory);
         DirectoryIdentity last = DataFile.IDENTITY.isIn(directory)
                 ? ownIdentity(directory, cell, replicaId)
                 : newIdentity(directory, cell, replicaId);
@@ -100,7 +100,7 @@ public final class DirectoryOpener {
     private static DirectoryIdentity ownIdentity(Path directory, String cell, int replicaId) throws IOException {
         DirectoryIdentity found = DirectoryIdentity.read(directory);
         if (!found.cell().equals(cell) || found.replicaId() != replicaId) {
-            throw new RefusedData("The data directory " + directory + " belongs to replica "
+            throw new UnusableDataException("The data directory " + directory + " belongs to replica "
                     + found.replicaId() + " of cell '" + found.cell() + "', not to replica " + replicaId + " of cell '"
                     + cell + "': give this replica its own directory.");
         }
@@ -108,7 +108,7 @@ public final class DirectoryOpener {
     }
 
     private static DirectoryIdentity newIdentity(Path directory, String cell, int replicaId) throws IOException {
-        List<Path> earlier = SetAside.in(directory);
+        List<Path> earlier = Quarantine.in(directory);
         if (earlier.isEmpty()) {
             closeByDefault(directory);
         }

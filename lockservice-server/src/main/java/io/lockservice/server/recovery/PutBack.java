@@ -5,7 +5,7 @@ import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.DirectoryIdentity;
 import io.lockservice.server.storage.DirectoryLock;
-import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.UnusableDataException;
 import io.lockservice.server.storage.files.DirectoryFiles;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.PrivateFiles;
@@ -47,7 +47,7 @@ public final class PutBack {
                     || !lines.subList(3, lines.size()).stream()
                             .allMatch(name -> DataFile.data().stream().anyMatch(each -> each.hasName(name)))
                     || !lines.contains(DataFile.IDENTITY.fileName())) {
-                throw new RefusedData(
+                throw new UnusableDataException(
                         "A put-back was interrupted, and its plan " + file + " is damaged. So the directory"
                                 + " may have a mixture of two sets of data: move it away, and let the replica rejoin with an empty one.");
             }
@@ -73,7 +73,7 @@ public final class PutBack {
         if (!DataFile.SET_ASIDE.hasName(name)
                 || !(DataFile.PUTTING_BACK.isIn(directory) || Files.isDirectory(directory.resolve(name)))) {
             throw new DataDirectoryException("There is no " + name + " in " + directory + " but "
-                    + SetAside.in(directory).stream().map(Path::getFileName).toList()
+                    + Quarantine.in(directory).stream().map(Path::getFileName).toList()
                     + ": name one of them with --from.");
         }
         DirectoryLock lock = DirectoryLock.acquire(directory);
@@ -101,19 +101,19 @@ public final class PutBack {
 
     private static Plan begin(Path directory, String name) throws IOException {
         // Otherwise data that a crash has left half moved would be split for good.
-        SetAside.finish(directory);
+        Quarantine.finish(directory);
         Path from = directory.resolve(name);
         if (!DataFile.IDENTITY.isIn(from)) {
             throw new DataDirectoryException("There is no identity in " + from + ", so no replica can start from it.");
         }
         long incarnation =
                 Math.max(DirectoryIdentity.read(from).incarnation(), DirectoryIdentity.incarnationIn(directory));
-        for (Path each : SetAside.in(directory)) {
+        for (Path each : Quarantine.in(directory)) {
             incarnation = Math.max(incarnation, DirectoryIdentity.incarnationIn(each));
         }
         Plan plan = new Plan(
                 name,
-                String.valueOf(SetAside.next(directory).getFileName()),
+                String.valueOf(Quarantine.next(directory).getFileName()),
                 incarnation,
                 DataFile.data().stream()
                         .filter(each -> each.isIn(from))
@@ -132,12 +132,12 @@ public final class PutBack {
             // If a listed file is no longer in the directory that is put back, it was already moved.
             boolean isInPlace = plan.names().contains(each.fileName()) && !each.isIn(from);
             if (!isInPlace) {
-                SetAside.move(each, directory, replaced);
-                SetAside.move(each, from, directory);
+                Quarantine.move(each, directory, replaced);
+                Quarantine.move(each, from, directory);
             }
         }
         DirectoryIdentity.read(directory).after(plan.incarnation()).write(directory);
-        SetAside.mark(replaced, "replaced by " + plan.from() + ", which was put back");
+        Quarantine.mark(replaced, "replaced by " + plan.from() + ", which was put back");
         DurableFiles.delete(DataFile.REJOINING.in(directory));
         DurableFiles.delete(DataFile.DISTRUSTED.in(directory));
         DataDirectory.delete(from);

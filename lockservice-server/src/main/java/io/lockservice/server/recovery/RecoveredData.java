@@ -12,7 +12,7 @@ import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.DirectoryIdentity;
 import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.GrantedLeases;
-import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.UnusableDataException;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.checkpoint.DamagedCheckpoint;
 import io.lockservice.server.storage.files.UnreadableFile;
@@ -46,7 +46,7 @@ public record RecoveredData(
     /**
      * Chooses the checkpoint and opens the journal. Blocks.
      *
-     * @throws RefusedData if the directory was restored from a backup and that checkpoint is lost
+     * @throws UnusableDataException if the directory was restored from a backup and that checkpoint is lost
      * @throws io.lockservice.server.storage.journal.JournalCorruption if the journal is missing, or needs a checkpoint that
      *     is missing
      */
@@ -70,7 +70,7 @@ public record RecoveredData(
         GrantedLeases leases = GrantedLeases.open(directory, config.settings().get(PAXOS_LEASE_MS));
         boolean wasInCell = DataFile.REJOINING.isIn(path)
                 || DataFile.MEMBERS.isIn(path)
-                || !SetAside.in(path).isEmpty();
+                || !Quarantine.in(path).isEmpty();
         return new RecoveredData(store, checkpoints, backup, known, journal, leases, wasInCell);
     }
 
@@ -116,8 +116,8 @@ public record RecoveredData(
         }
     }
 
-    private static RefusedData lostRestore(DataDirectory directory) {
-        return new RefusedData("The data directory " + directory.path() + " was made from a backup, and the"
+    private static UnusableDataException lostRestore(DataDirectory directory) {
+        return new UnusableDataException("The data directory " + directory.path() + " was made from a backup, and the"
                 + " checkpoint in it is missing or damaged: it was not copied as a whole, or the disk has lost it."
                 + " Move the directory away and restore the backup again.");
     }

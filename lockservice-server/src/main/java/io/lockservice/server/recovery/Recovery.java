@@ -67,7 +67,7 @@ public record Recovery(CellConfig config, int self, Path path) {
     private DataDirectory openAndReport() {
         DataDirectory directory = DirectoryOpener.open(path, config.cell(), self);
         try {
-            for (Path each : SetAside.in(path)) {
+            for (Path each : Quarantine.in(path)) {
                 LOG.log(
                         Level.WARNING,
                         "replica {0}: its data could not be trusted any more and were moved to {1}. The file distrusted there says"
@@ -86,7 +86,7 @@ public record Recovery(CellConfig config, int self, Path path) {
         if (!isOneOfSeveral(config, self, path)) {
             throw damage;
         }
-        SetAside.distrust(path, String.valueOf(damage.getMessage()));
+        Quarantine.distrust(path, String.valueOf(damage.getMessage()));
     }
 
     /**

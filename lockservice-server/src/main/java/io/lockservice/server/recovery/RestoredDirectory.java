@@ -6,7 +6,7 @@ import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.DirectoryIdentity;
 import io.lockservice.server.storage.DirectoryLock;
-import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.UnusableDataException;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.Volume;
@@ -67,7 +67,7 @@ public final class RestoredDirectory {
     /** Only the operator has the backup. Without it, the replica might bootstrap an empty cell. */
     static void refuseUnfinished(Path directory) {
         if (DataFile.RESTORING.isIn(directory) && !DataFile.IDENTITY.isIn(directory)) {
-            throw new RefusedData("The restore into " + directory
+            throw new UnusableDataException("The restore into " + directory
                     + " did not finish: run it again. To start without the backup, delete the directory.");
         }
     }

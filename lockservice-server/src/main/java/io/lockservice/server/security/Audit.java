@@ -25,7 +25,7 @@ public interface Audit {
      * @param outcome {@code done}, or the code of the problem
      * @param trace the trace of the request, or null if it has none
      */
-    void record(Identity who, String from, Audited what, String outcome, @Nullable TraceId trace);
+    void record(Identity who, String from, AuditDescription what, String outcome, @Nullable TraceId trace);
 
     /** Announces a call before the replica gets it. What it changes is recorded when that happens, whatever its client learns. */
     default Expected expect(Author author, ClientCall call) {

@@ -60,7 +60,7 @@ public final class AuditLog implements AutoCloseable {
     private final Map<String, Long> takenBytes = new HashMap<>();
 
     /** The actions of one request. */
-    private record Entry(Instant time, Author author, List<Audited> actions, String outcome, int leftOut) {
+    private record Entry(Instant time, Author author, List<AuditDescription> actions, String outcome, int leftOut) {
         boolean isRefusal() {
             return AuditLog.isRefusal(outcome);
         }
@@ -105,7 +105,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Records the actions of one request. Never blocks. */
-    synchronized void record(Author author, List<Audited> actions, String outcome) {
+    synchronized void record(Author author, List<AuditDescription> actions, String outcome) {
         if (actions.isEmpty()) {
             return;
         }
@@ -138,7 +138,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     private void write(Entry entry) {
-        for (Audited each : entry.actions()) {
+        for (AuditDescription each : entry.actions()) {
             String line = line(entry, each);
             try {
                 append(entry, (line + "\n").getBytes(StandardCharsets.UTF_8));
@@ -180,7 +180,7 @@ public final class AuditLog implements AutoCloseable {
         LOG.log(Level.ERROR, "a line is missing in the audit log ({0}): {1}", why, line);
     }
 
-    private String line(Entry entry, Audited what) {
+    private String line(Entry entry, AuditDescription what) {
         Author author = entry.author();
         JsonObject line = new JsonObject()
                 .put("time", entry.time().truncatedTo(ChronoUnit.MILLIS).toString())

@@ -80,7 +80,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
         RequestId requestId;
 
         /** What to record if this replica does not see the command. */
-        List<Audited> asked = List.of();
+        List<AuditDescription> asked = List.of();
 
         String outcome = UNKNOWN;
         long endedAtSweep;
@@ -98,7 +98,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
     }
 
     @Override
-    public void record(Identity who, String from, Audited what, String outcome, @Nullable TraceId trace) {
+    public void record(Identity who, String from, AuditDescription what, String outcome, @Nullable TraceId trace) {
         log.record(new Author(who, from, what.reason(), trace), List.of(what), outcome);
     }
 
@@ -174,17 +174,17 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
         review = null;
     }
 
-    private static List<Audited> aclFiles(Applied applied) {
-        List<Audited> actions = new ArrayList<>();
+    private static List<AuditDescription> aclFiles(Applied applied) {
+        List<AuditDescription> actions = new ArrayList<>();
         for (Event each : applied.events()) {
             if (each.name() != null && CommandReview.changesAclFile(each)) {
-                actions.add(new Audited(Audited.ACL_FILE, each.name()));
+                actions.add(new AuditDescription(AuditDescription.ACL_FILE, each.name()));
             }
         }
         return actions;
     }
 
-    private void record(Author author, List<Audited> actions, Applied applied) {
+    private void record(Author author, List<AuditDescription> actions, Applied applied) {
         long revision = applied.events().isEmpty()
                 ? state.revision()
                 : applied.events().get(0).revision();
@@ -207,7 +207,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
         }
         open.remove(call);
         followed.call = null;
-        followed.asked = Audited.atMost(call.request(), reply, followed.author.who());
+        followed.asked = AuditDescription.atMost(call.request(), reply, followed.author.who());
         followed.outcome = reply == null || refusal != null ? UNKNOWN : DONE;
         followed.endedAtSweep = sweeps;
         ended.add(followed);
@@ -217,7 +217,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
     }
 
     private void recordAsked(Followed followed) {
-        for (Audited each : followed.asked) {
+        for (AuditDescription each : followed.asked) {
             log.record(followed.author, List.of(each), followed.outcome);
         }
         forget(followed);

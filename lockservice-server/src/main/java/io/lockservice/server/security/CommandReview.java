@@ -16,7 +16,7 @@ import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
 import io.lockservice.request.RequestKind;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,8 +54,8 @@ final class CommandReview {
         Operation whole = Footprint.operation(call.request());
         this.closed = whole.kind() == RequestKind.CLOSE_SESSION ? state.session(whole.session()) : null;
         for (Operation each : footprint.operations()) {
-            if (each.changesNode() && Audited.isInServices(each.node())) {
-                Span tree = each.does(Action.DELETE) ? each.span() : null;
+            if (each.changesNode() && AuditDescription.isInServices(each.node())) {
+                NameRange tree = each.does(Action.DELETE) ? each.range() : null;
                 for (Name name : tree == null
                         ? List.of(each.node())
                         : state.pendingWork().changedBy(command, tree)) {
@@ -88,12 +88,12 @@ final class CommandReview {
     }
 
     /** The actions of the write, which has succeeded with {@code reply}. That is null if more chunks follow. */
-    List<Audited> actions(@Nullable Reply reply, Applied applied) {
-        List<Audited> actions = new ArrayList<>();
+    List<AuditDescription> actions(@Nullable Reply reply, Applied applied) {
+        List<AuditDescription> actions = new ArrayList<>();
         List<Operation> ran = footprint.operationsFor(reply);
         for (Operation each : reply == null ? List.<Operation>of() : ran) {
-            Audited asked = Audited.of(each, who);
-            if (asked != null && !asked.action().equals(Audited.ACL_FILE)) {
+            AuditDescription asked = AuditDescription.of(each, who);
+            if (asked != null && !asked.action().equals(AuditDescription.ACL_FILE)) {
                 actions.add(closed == null ? asked : withOwner(asked, closed.principal()));
             }
         }
@@ -104,17 +104,17 @@ final class CommandReview {
                 continue;
             }
             if (isTakenAway(event, applied) && released.add(name)) {
-                actions.add(new Audited(Audited.FORCE_RELEASE, name).with("deleted", true));
+                actions.add(new AuditDescription(AuditDescription.FORCE_RELEASE, name).with("deleted", true));
             } else if (changesAclFile(event) && !isMadeOnTheWay(event, ran)) {
-                actions.add(new Audited(Audited.ACL_FILE, name));
+                actions.add(new AuditDescription(AuditDescription.ACL_FILE, name));
             } else if (event.type() == Event.Type.CONTENT_CHANGED && instances.containsKey(name)) {
-                actions.add(withOwner(new Audited(Audited.CHANGE_INSTANCE, name), instances.get(name)));
+                actions.add(withOwner(new AuditDescription(AuditDescription.CHANGE_INSTANCE, name), instances.get(name)));
             } else if (event.type() == Event.Type.NODE_DELETED && instances.containsKey(name)) {
-                actions.add(withOwner(new Audited("delete-instance", name), instances.remove(name)));
+                actions.add(withOwner(new AuditDescription("delete-instance", name), instances.remove(name)));
             } else if (event.type() == Event.Type.NODE_DELETED
                     && InstanceMark.of(new Name(name)) == InstanceMark.DRAIN) {
                 // A recursive deletion ends drains that it does not name.
-                Audited undrain = Audited.undrain(new Name(name));
+                AuditDescription undrain = AuditDescription.undrain(new Name(name));
                 if (!actions.contains(undrain)) {
                     actions.add(undrain);
                 }
@@ -140,7 +140,7 @@ final class CommandReview {
                         || type == Event.Type.CONTENT_CHANGED
                         || type == Event.Type.NODE_DELETED)
                 && event.name() != null
-                && Audited.isInAcls(new Name(event.name()));
+                && AuditDescription.isInAcls(new Name(event.name()));
     }
 
     /** Whether the event creates a directory that no operation names. */
@@ -153,7 +153,7 @@ final class CommandReview {
     }
 
     /** A cell without strict ACLs does not know the principals of its sessions. */
-    private static Audited withOwner(Audited action, @Nullable String principal) {
+    private static AuditDescription withOwner(AuditDescription action, @Nullable String principal) {
         return principal == null || principal.isEmpty() ? action : action.with("owner", ClientCall.nameOf(principal));
     }
 }

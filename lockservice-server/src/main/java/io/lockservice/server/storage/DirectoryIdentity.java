@@ -203,7 +203,7 @@ public record DirectoryIdentity(
             throw damaged(file);
         }
         if (Integer.parseInt(version) != FORMAT_VERSION) {
-            throw new RefusedData("The data directory has format " + version + " (" + file
+            throw new UnusableDataException("The data directory has format " + version + " (" + file
                     + "), and this program knows format " + FORMAT_VERSION
                     + ": run the version of lockservice that wrote it, or a newer one.");
         }

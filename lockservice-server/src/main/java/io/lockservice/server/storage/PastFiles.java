@@ -17,7 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.PriorityBlockingQueue;
 
 /**
- * Delays the deletion of checkpoints and segments, so that {@link StoppedData} can compute every state of that time. The replica never
+ * Delays the deletion of checkpoints and segments, so that {@link OfflineDataReader} can compute every state of that time. The replica never
  * reads these files again, so they do not slow its start. The time of a file says when it came here.
  *
  * <p>Threading: any thread may call {@link #keep}, and one calls {@link #sweep}. Both block.

@@ -90,21 +90,21 @@ final class ClientConnection {
 
     private boolean isClosed;
 
-    /** {@code place} counts this connection until it ends. {@code line} differs from that of all other connections. */
+    /** {@code place} counts this connection until it ends. {@code orderingKey} differs from that of all other connections. */
     ClientConnection(
             ZooKeeperPort server,
             PortContext port,
             NetSocket socket,
             Caller caller,
             FairLimiter.Part place,
-            long line) {
+            long orderingKey) {
         this.server = server;
         this.port = port;
         this.socket = socket;
         this.caller = caller;
         this.place = place;
         log = port.log().about(caller);
-        waits = new ConnectionWaits(port, caller, line, this::guard);
+        waits = new ConnectionWaits(port, caller, orderingKey, this::guard);
         out = new ReplyBuffer(
                 port, socket, ClientSockets.tlsOf(socket) != null, caller, () -> guard(this::advance), this::close);
         memory = caller.share(Limit.BODY_BYTES);

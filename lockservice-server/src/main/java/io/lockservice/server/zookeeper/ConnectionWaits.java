@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionWaits {
     private final PortContext port;
     private final Caller caller;
-    private final long line;
+    private final long orderingKey;
     private final Consumer<Runnable> guard;
 
     /** What gives up each wait that is not over. */
@@ -29,10 +29,10 @@ final class ConnectionWaits {
     }
 
     /** {@code guard} runs an action of the connection. */
-    ConnectionWaits(PortContext port, Caller caller, long line, Consumer<Runnable> guard) {
+    ConnectionWaits(PortContext port, Caller caller, long orderingKey, Consumer<Runnable> guard) {
         this.port = port;
         this.caller = caller;
-        this.line = line;
+        this.orderingKey = orderingKey;
         this.guard = guard;
     }
 
@@ -46,7 +46,7 @@ final class ConnectionWaits {
         wait.giveUp = caller.call(
                 callOf(request, session),
                 "",
-                line,
+                orderingKey,
                 timeoutMs,
                 Input.Called.LINEARIZABLE,
                 answer -> end(wait, () -> next.accept(answer)));

@@ -6,7 +6,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.auth.LoginRules;
@@ -169,7 +169,7 @@ final class LoginProcessor {
 
     private void audit(String login, String why) {
         caller.refused(
-                new Problem(ProblemCode.UNAUTHENTICATED, why), null, new Audited("zookeeper-login", login), null);
+                new Problem(ProblemCode.UNAUTHENTICATED, why), null, new AuditDescription("zookeeper-login", login), null);
     }
 
     private void loggedIn() {
@@ -185,7 +185,7 @@ final class LoginProcessor {
         String superuser = logins.superuser();
         if (superuser != null && !isSuperuserAudited) {
             isSuperuserAudited = true;
-            caller.record(new Audited("zookeeper-superuser", superuser), Audit.DONE, null);
+            caller.record(new AuditDescription("zookeeper-superuser", superuser), Audit.DONE, null);
         }
     }
 

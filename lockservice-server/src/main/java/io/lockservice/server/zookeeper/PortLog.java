@@ -2,7 +2,7 @@ package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.Problem;
 import io.lockservice.server.admission.Caller;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.Reason;
@@ -69,7 +69,7 @@ final class PortLog {
         void ended(Disconnect cause) {
             Problem problem = cause.problem();
             if (problem != null) {
-                caller.refused(problem, null, new Audited(ErrorReply.AUDIT_ACTION, "connect"), null);
+                caller.refused(problem, null, new AuditDescription(ErrorReply.AUDIT_ACTION, "connect"), null);
             }
             Reason reason = cause.reason();
             if (reason != null && reason.needsAttention()) {

@@ -392,7 +392,7 @@ final class RequestPipeline {
             caller.call(
                     waits.callOf(new Request.CloseSession(session, 0), session),
                     "",
-                    Input.Called.NO_LINE,
+                    Input.Called.NO_ORDERING_KEY,
                     lease.timeoutMs(),
                     Input.Called.LINEARIZABLE,
                     answer -> {});

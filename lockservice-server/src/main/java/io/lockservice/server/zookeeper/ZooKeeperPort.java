@@ -8,7 +8,7 @@ import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.driver.ReplicaView;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.sockets.PortTls;
@@ -117,7 +117,7 @@ public final class ZooKeeperPort {
     private long readyNanos = System.nanoTime();
 
     /** Channels count their lines upwards. */
-    private long lastLine;
+    private long lastOrderingKey;
 
     /** Call {@link #start} to open the port. */
     public ZooKeeperPort(Vertx vertx, Options options, Admission admission, ServerStats stats) {
@@ -234,7 +234,7 @@ public final class ZooKeeperPort {
         try {
             caller = caller.as(admission.authenticator().identifyZooKeeperClient(ClientSockets.tlsOf(socket)));
         } catch (ProblemException refused) {
-            caller.refused(refused.problem(), null, new Audited(ErrorReply.AUDIT_ACTION, "connect"), null);
+            caller.refused(refused.problem(), null, new AuditDescription(ErrorReply.AUDIT_ACTION, "connect"), null);
             report(caller, new Disconnect(Reason.CERTIFICATE, refused.problem().detail()));
             socket.close();
             return;
@@ -253,7 +253,7 @@ public final class ZooKeeperPort {
                 && admission.anonymous().counts(caller.identity())) {
             admission.anonymous().count(socket.remoteAddress().hostAddress(), "a ZooKeeper client");
         }
-        ClientConnection connection = new ClientConnection(this, port, socket, caller, place, --lastLine);
+        ClientConnection connection = new ClientConnection(this, port, socket, caller, place, --lastOrderingKey);
         connections.add(connection);
         port.stats().countConnections(1);
         connection.start();

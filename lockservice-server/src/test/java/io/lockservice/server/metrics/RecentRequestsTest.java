@@ -2,7 +2,7 @@ package io.lockservice.server.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.server.http.resource.monitoring.CellHistory.Sample;
+import io.lockservice.server.http.resource.monitoring.RequestStatsResource.Sample;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

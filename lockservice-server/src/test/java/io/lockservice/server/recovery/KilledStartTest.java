@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.process.Programs;
 import io.lockservice.server.recovery.Situation.Outcome;
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.UnusableDataException;
 import io.lockservice.server.storage.Verification;
 import io.lockservice.server.storage.files.Remains;
 import io.lockservice.server.storage.files.SteppedFiles;
@@ -110,7 +110,7 @@ final class KilledStartTest {
 
     private static void expectNoStartFromHalfARestore(Remains.Copy left) {
         if (DataFile.CHECKPOINTS.isIn(left.directory())) {
-            RefusedData refused = assertThrows(RefusedData.class, () -> Situation.RESTORE.start(left.directory()));
+            UnusableDataException refused = assertThrows(UnusableDataException.class, () -> Situation.RESTORE.start(left.directory()));
             assertTrue(String.valueOf(refused.getMessage()).contains("run it again"), refused.getMessage());
         }
     }

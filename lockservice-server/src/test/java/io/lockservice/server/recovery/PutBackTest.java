@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.UnusableDataException;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
 import io.lockservice.server.storage.journal.SegmentedJournal;
@@ -33,7 +33,7 @@ class PutBackTest {
     @BeforeEach
     void setDataAside() {
         dataIncarnation = start(4);
-        SetAside.distrust(path, "it lied");
+        Quarantine.distrust(path, "it lied");
         start(5);
     }
 
@@ -54,7 +54,7 @@ class PutBackTest {
             assertEquals(List.of(Records.promised(4)), Records.replay(journal));
             assertTrue(directory.incarnation() > lastIncarnation, "its peers accept the incarnation");
             assertFalse(DataFile.REJOINING.isIn(path));
-            assertEquals(List.of(path.resolve("set-aside-2")), SetAside.in(directory.path()));
+            assertEquals(List.of(path.resolve("set-aside-2")), Quarantine.in(directory.path()));
         }
     }
 
@@ -88,8 +88,8 @@ class PutBackTest {
         for (String plan :
                 List.of("", "set-aside-1\n..\n7\nidentity\n", "set-aside-1\nset-aside-2\n7\njournak\nidentity\n")) {
             Files.writeString(path.resolve("putting-back"), plan);
-            assertThrows(RefusedData.class, () -> DirectoryOpener.open(path, "demo", 2));
-            assertEquals(List.of(path.resolve("set-aside-1")), SetAside.in(path));
+            assertThrows(UnusableDataException.class, () -> DirectoryOpener.open(path, "demo", 2));
+            assertEquals(List.of(path.resolve("set-aside-1")), Quarantine.in(path));
         }
     }
 
@@ -99,7 +99,7 @@ class PutBackTest {
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "journal"));
         try (DataDirectory used = DirectoryOpener.open(path, "demo", 2)) {
             assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-1"));
-            assertEquals(1, SetAside.in(used.path()).size());
+            assertEquals(1, Quarantine.in(used.path()).size());
         }
         Files.delete(path.resolve("set-aside-1/identity"));
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-1"));

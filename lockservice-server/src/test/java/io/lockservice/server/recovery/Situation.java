@@ -83,7 +83,7 @@ enum Situation {
             case VOTE_AFTER_SETTING_ASIDE -> setAside(data, 3);
             case DIFFERING, DIFFERING_WITHOUT_OTHERS -> new DivergenceMarker(9, "a test").write(data);
             case DIFFERING_IN_AN_EARLIER_VERSION ->
-                SetAside.distrust(data, "behind slot 9 the state of this replica has digest 1");
+                Quarantine.distrust(data, "behind slot 9 the state of this replica has digest 1");
             default -> {}
         }
     }
@@ -93,7 +93,7 @@ enum Situation {
         switch (this) {
             case PUT_BACK -> PutBack.of(data, "set-aside-1");
             case RESTORE -> restore(data);
-            case VOTE_AFTER_SETTING_ASIDE -> SetAside.votesAgain(data);
+            case VOTE_AFTER_SETTING_ASIDE -> Quarantine.votesAgain(data);
             default -> start(data);
         }
     }
@@ -119,7 +119,7 @@ enum Situation {
                     directory.remember(MEMBERS);
                 }
                 if (this == VOTE_AFTER_SETTING_ASIDE) {
-                    SetAside.votesAgain(data);
+                    Quarantine.votesAgain(data);
                 }
                 RestoredCheckpoint newest = found.checkpoints().newest();
                 return new Outcome(
@@ -162,7 +162,7 @@ enum Situation {
 
     private static void setAside(Path data, int times) {
         for (int time = 1; time <= times; time++) {
-            SetAside.distrust(data, "a test");
+            Quarantine.distrust(data, "a test");
             try (DataDirectory directory = DirectoryOpener.open(data, CELL, 1)) {
                 directory.openJournal(SMALL, 0).close();
             }

@@ -37,7 +37,7 @@ final class AuditLogTest {
     void anActionIsOneLineOfJson() throws IOException {
         TraceId trace = new TraceId(0x4bf92f3577b34da6L, 0xa3ce929d0e0e4736L);
         try (AuditLog log = open(1_000_000)) {
-            Audited what = new Audited("force-release", "/ls/local/\"ä");
+            AuditDescription what = new AuditDescription("force-release", "/ls/local/\"ä");
             log.record(new Audit.Author(ALICE, "127.0.0.1", "it hangs", trace), List.of(what), Audit.DONE);
         }
         List<String> lines = lines("audit.0.log");
@@ -60,7 +60,7 @@ final class AuditLogTest {
     void aRestartAppendsToTheSameFile() throws IOException {
         for (int i = 0; i < 2; i++) {
             try (AuditLog log = open(1_000_000)) {
-                record(log, ALICE, new Audited("move-leader", "2"), Audit.DONE);
+                record(log, ALICE, new AuditDescription("move-leader", "2"), Audit.DONE);
             }
         }
         assertEquals(2, lines("audit.0.log").size());
@@ -71,7 +71,7 @@ final class AuditLogTest {
     void aFullFileIsReplacedAndTheOldestOneDeleted() throws IOException {
         try (AuditLog log = open(1_000)) {
             for (int i = 0; i < 50; i++) {
-                record(log, ALICE, new Audited("move-leader", "" + i), Audit.DONE);
+                record(log, ALICE, new AuditDescription("move-leader", "" + i), Audit.DONE);
             }
         }
         List<String> newest = lines("audit.0.log");
@@ -90,11 +90,11 @@ final class AuditLogTest {
     void refusalsCannotFillTheDisk() throws IOException {
         try (AuditLog log = open(1_000_000)) {
             for (int i = 0; i < 100; i++) {
-                record(log, ALICE, new Audited("PUT", "/v1/files/ls/local/a"), "permission-denied");
+                record(log, ALICE, new AuditDescription("PUT", "/v1/files/ls/local/a"), "permission-denied");
             }
-            record(log, ALICE, new Audited("move-leader", "2"), Audit.DONE);
+            record(log, ALICE, new AuditDescription("move-leader", "2"), Audit.DONE);
             now = now.plusSeconds(1);
-            record(log, ALICE, new Audited("PUT", "/v1/files/ls/local/a"), "permission-denied");
+            record(log, ALICE, new AuditDescription("PUT", "/v1/files/ls/local/a"), "permission-denied");
         }
         List<String> lines = lines("audit.refusals.0.log");
         assertEquals(11, lines.size());
@@ -107,12 +107,12 @@ final class AuditLogTest {
         for (int start = 0; start < 3; start++) {
             try (AuditLog log = open(10_000)) {
                 if (start == 0) {
-                    record(log, ALICE, new Audited("force-release", "/ls/local/first"), Audit.DONE);
+                    record(log, ALICE, new AuditDescription("force-release", "/ls/local/first"), Audit.DONE);
                 }
                 for (int i = 0; i < 300; i++) {
                     now = now.plusSeconds(1);
-                    record(log, ALICE, new Audited("force-release", "/ls/local/a"), "no-such-node");
-                    record(log, team("team-" + i), new Audited("set-acl", "/ls/local/" + i), Audit.DONE);
+                    record(log, ALICE, new AuditDescription("force-release", "/ls/local/a"), "no-such-node");
+                    record(log, team("team-" + i), new AuditDescription("set-acl", "/ls/local/" + i), Audit.DONE);
                 }
             }
         }
@@ -125,9 +125,9 @@ final class AuditLogTest {
     void theFloodOfOnePrincipalLeavesRoomForOthers() throws IOException {
         try (AuditLog log = open(100_000)) {
             for (int i = 0; i < 500; i++) {
-                record(log, team("loud"), new Audited("set-acl", "/ls/local/loud"), Audit.DONE);
+                record(log, team("loud"), new AuditDescription("set-acl", "/ls/local/loud"), Audit.DONE);
             }
-            record(log, team("quiet"), new Audited("set-acl", "/ls/local/quiet"), Audit.DONE);
+            record(log, team("quiet"), new AuditDescription("set-acl", "/ls/local/quiet"), Audit.DONE);
         }
         List<String> lines = lines("audit.0.log");
         assertEquals("quiet", new JsonObject(lines.get(lines.size() - 1)).getString("principal"));
@@ -138,7 +138,7 @@ final class AuditLogTest {
     void aRefusalIsShortAndItsControlCharactersStayText() throws IOException {
         String controls = "\n" + (char) 0x9b + (char) 0x202e + (char) 0x2028;
         try (AuditLog log = open(1_000_000)) {
-            record(log, ALICE, new Audited("X".repeat(9_000), controls + "x".repeat(9_000)), "unauthenticated");
+            record(log, ALICE, new AuditDescription("X".repeat(9_000), controls + "x".repeat(9_000)), "unauthenticated");
         }
         String line = lines("audit.refusals.0.log").get(0);
         assertTrue(line.length() < 800 && line.chars().allMatch(c -> c >= ' ' && c <= '~'), line);
@@ -149,7 +149,7 @@ final class AuditLogTest {
     void halfALineDoesNotSpoilTheNextOne() throws IOException {
         Files.writeString(Files.createDirectory(directory.resolve("100%")).resolve("audit.0.log"), "{\"time\":");
         try (AuditLog log = open(1_000_000)) {
-            record(log, ALICE, new Audited("move-leader", "2"), Audit.DONE);
+            record(log, ALICE, new AuditDescription("move-leader", "2"), Audit.DONE);
         }
         assertEquals("2", new JsonObject(lines("audit.0.log").get(1)).getString("target"));
     }
@@ -158,7 +158,7 @@ final class AuditLogTest {
         return new Identity(name, false, Credentials.TOKEN, Long.MAX_VALUE);
     }
 
-    private static void record(AuditLog log, Identity who, Audited what, String outcome) {
+    private static void record(AuditLog log, Identity who, AuditDescription what, String outcome) {
         log.record(new Audit.Author(who, "127.0.0.1", "", null), List.of(what), outcome);
     }
 }

@@ -135,7 +135,7 @@ final class AuditTrailTest {
         for (int i = 0; i < AuditTrail.SWEEPS; i++) {
             trail.sweep();
         }
-        trail.record(OPERATOR, "", new Audited("download-backup", "later"), Audit.DONE, null);
+        trail.record(OPERATOR, "", new AuditDescription("download-backup", "later"), Audit.DONE, null);
         assertEquals(List.of(WRITTEN + "unknown", WRITTEN + "done", "download-backup later done"), lines());
     }
 

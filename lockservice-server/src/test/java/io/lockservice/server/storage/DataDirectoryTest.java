@@ -11,7 +11,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import io.lockservice.server.recovery.DirectoryOpener;
-import io.lockservice.server.recovery.SetAside;
+import io.lockservice.server.recovery.Quarantine;
 import io.lockservice.server.storage.journal.JournalCorruption;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
@@ -189,15 +189,15 @@ class DataDirectoryTest {
     @Test
     void recordsTheLastReasonForDistrust() throws IOException {
         open().close();
-        SetAside.distrust(path, "it differs");
-        SetAside.distrust(path, "it still does");
+        Quarantine.distrust(path, "it differs");
+        Quarantine.distrust(path, "it still does");
         assertEquals("it still does\n", Files.readString(path.resolve("distrusted")));
     }
 
     @Test
     void reportsAReasonThatCannotBeRecorded() throws IOException {
         Files.createDirectories(path.resolve("distrusted"));
-        assertThrows(DataDirectoryException.class, () -> SetAside.distrust(path, "it differs"));
+        assertThrows(DataDirectoryException.class, () -> Quarantine.distrust(path, "it differs"));
     }
 
     @Test
@@ -292,7 +292,7 @@ class DataDirectoryTest {
         Files.createDirectory(path.resolve("identity"));
         DamagedIdentity damage = assertThrows(DamagedIdentity.class, this::open);
         assertTrue(String.valueOf(damage.getMessage()).contains(path.resolve("identity") + " cannot be read"));
-        SetAside.distrust(path, "it cannot be read");
+        Quarantine.distrust(path, "it cannot be read");
         open().close();
         assertTrue(Files.exists(path.resolve("set-aside-1/identity")));
     }

@@ -8,7 +8,7 @@ import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.server.recovery.DirectoryOpener;
-import io.lockservice.server.recovery.SetAside;
+import io.lockservice.server.recovery.Quarantine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class KnownMembersTest {
         }
         Files.writeString(path.resolve("identity"), "damaged");
         assertEquals(TWO, KnownMembers.read(path));
-        SetAside.distrust(path, "no identity");
+        Quarantine.distrust(path, "no identity");
         try (DataDirectory directory = open()) {
             assertEquals(TWO, directory.members());
         }
@@ -55,7 +55,7 @@ class KnownMembersTest {
         }
         Files.writeString(path.resolve("members"), "damaged");
         assertEquals(ONE, KnownMembers.read(path));
-        SetAside.distrust(path, "it lied");
+        Quarantine.distrust(path, "it lied");
         open().close();
         assertEquals(ONE, KnownMembers.read(path));
     }

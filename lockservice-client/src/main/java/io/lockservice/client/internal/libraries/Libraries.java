@@ -78,7 +78,7 @@ public final class Libraries {
                 : null;
     }
 
-    /** Not every one is: the client also runs the program's code. */
+    /** Whether the failure is a {@link LinkageError} that concerns one of the client's libraries. The program's own code can throw one too. */
     private static boolean isOfLibrary(Throwable failure) {
         return failure instanceof LinkageError
                 && Pattern.compile(PACKAGES)

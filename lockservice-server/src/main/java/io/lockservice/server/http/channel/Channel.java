@@ -60,7 +60,7 @@ final class Channel implements WebSocketConnection.Listener {
     private final ChannelSettings settings;
     private final Caller caller;
 
-    private final long line;
+    private final long orderingKey;
     private final Runnable ended;
     private final WebSocketConnection connection;
     private final SendWindow replies;
@@ -87,7 +87,7 @@ final class Channel implements WebSocketConnection.Listener {
         this.all = all;
         this.settings = all.settings();
         this.caller = caller;
-        this.line = all.nextLine();
+        this.orderingKey = all.nextOrderingKey();
         this.ended = ended;
         this.connection = new WebSocketConnection(socket, this, caller, all.nanoClock());
         this.replies = new SendWindow(connection, settings.windowBytes());
@@ -182,9 +182,9 @@ final class Channel implements WebSocketConnection.Listener {
         }
     }
 
-    /** See {@link io.lockservice.server.http.transport.RequestTransport#line}. */
-    long line() {
-        return line;
+    /** See {@link io.lockservice.server.http.transport.RequestTransport#orderingKey}. */
+    long orderingKey() {
+        return orderingKey;
     }
 
     private void lineUp(ChannelRequest request) {

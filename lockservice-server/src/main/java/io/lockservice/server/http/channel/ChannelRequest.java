@@ -117,8 +117,8 @@ final class ChannelRequest implements RequestTransport {
     }
 
     @Override
-    public long line() {
-        return channel.line();
+    public long orderingKey() {
+        return channel.orderingKey();
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class Channels {
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
-    private long lastLine;
+    private long lastOrderingKey;
     private boolean stopping;
 
     /**
@@ -122,8 +122,8 @@ public final class Channels {
         return sessionTurns;
     }
 
-    long nextLine() {
-        return ++lastLine;
+    long nextOrderingKey() {
+        return ++lastOrderingKey;
     }
 
     ChannelMetrics metrics() {

@@ -165,7 +165,7 @@ public final class Connections {
         return use != null && use.place.isOfReserve();
     }
 
-    /** Whether the connection has no place. */
+    /** Whether the connection was accepted above the connection limit, so that health checks still get an answer. */
     public boolean isSpare(HttpConnection connection) {
         return spare.contains(connection);
     }

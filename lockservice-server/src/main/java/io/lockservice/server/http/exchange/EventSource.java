@@ -83,7 +83,7 @@ public final class EventSource {
                 .call(
                         callOf(what),
                         "",
-                        Input.Called.NO_LINE,
+                        Input.Called.NO_ORDERING_KEY,
                         headers.timeoutMs(),
                         server.replica().status().ready() ? Long.MAX_VALUE : maxStaleMs,
                         answer -> exchange.onEventLoop(() -> answered.accept(answer)));

@@ -27,7 +27,7 @@ import io.lockservice.server.http.request.Target;
 import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -402,7 +402,7 @@ public final class Exchange {
         }
         boolean writes = what instanceof Request.Administer || (what instanceof Request.Write && !onlyReads);
         long askedNanos = System.nanoTime();
-        Runnable gone = caller().call(call, from.reason(), transport.line(), from.timeoutMs(), maxStaleMs, answer -> {
+        Runnable gone = caller().call(call, from.reason(), transport.orderingKey(), from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
             onEventLoop(() -> deliver(writes, answer, next));
         });
@@ -447,7 +447,7 @@ public final class Exchange {
     }
 
     /** Records in the audit log what the caller has done without a call to the replica. */
-    public void record(Audited action) {
+    public void record(AuditDescription action) {
         caller().record(action.because(reason()), Audit.DONE, trace());
     }
 
@@ -639,7 +639,7 @@ public final class Exchange {
     }
 
     void report(Problem problem, @Nullable Request request) {
-        Audited asked = new Audited(method().name(), loggedPath(), headers == null ? "" : headers.reason(), Map.of());
+        AuditDescription asked = new AuditDescription(method().name(), loggedPath(), headers == null ? "" : headers.reason(), Map.of());
         caller().refused(problem, request, asked, trace());
     }
 

@@ -43,9 +43,9 @@ public interface RequestTransport {
     /** Who makes the request, as far as that is known by now. */
     Caller caller();
 
-    /** See {@link Input.Called#line}. Plain HTTP has one request at a time on a connection. */
-    default long line() {
-        return Input.Called.NO_LINE;
+    /** See {@link Input.Called#orderingKey}. Plain HTTP has one request at a time on a connection. */
+    default long orderingKey() {
+        return Input.Called.NO_ORDERING_KEY;
     }
 
     /** False if the request has its memory or its connection from a reserve, which it must leave soon. */

@@ -4,7 +4,7 @@ import io.lockservice.api.Ledger;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameReader;
@@ -24,7 +24,7 @@ import javax.security.auth.x500.X500Principal;
  * attribute is open to all.
  */
 public record ZnodeAcl(List<Entry> entries) {
-    public static final String ATTRIBUTE = Audited.ZNODE_ACL;
+    public static final String ATTRIBUTE = AuditDescription.ZNODE_ACL;
     static final String DIGEST = "digest";
     static final String SASL = "sasl";
     static final String X509 = "x509";

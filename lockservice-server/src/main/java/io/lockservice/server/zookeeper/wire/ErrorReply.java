@@ -3,7 +3,7 @@ package io.lockservice.server.zookeeper.wire;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Request;
 import io.lockservice.server.admission.Caller;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import org.jspecify.annotations.Nullable;
 
 /** A request gets an error, and the connection goes on. */
@@ -52,7 +52,7 @@ public final class ErrorReply extends RuntimeException {
 
     /** Reports a refusal to the door, which keeps the audit log and counts for all ports. */
     public static void report(Caller caller, Problem problem, @Nullable Request request) {
-        caller.refused(problem, request, new Audited(AUDIT_ACTION, ""), null);
+        caller.refused(problem, request, new AuditDescription(AUDIT_ACTION, ""), null);
     }
 
     /** The error for a problem, which is reported too. */

@@ -6,7 +6,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.ReplicaStatus;
-import io.lockservice.server.http.exchange.CellData;
+import io.lockservice.server.http.exchange.CellIncarnations;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.security.Authenticator;
@@ -44,7 +44,7 @@ public record CellResource(
     public void show(Exchange exchange) {
         long maxStaleMs = exchange.query().finishWithMaxStaleMs();
         exchange.read(new Request.GetCell(), maxStaleMs, Reply.CellState.class, (answer, state) -> {
-            CellData.name(exchange, state.replicas());
+            CellIncarnations.name(exchange, state.replicas());
             exchange.sendJson(200, answer, json -> status(json, answer, state));
         });
     }

@@ -8,7 +8,7 @@ import io.lockservice.api.Request;
 import io.lockservice.server.driver.CheckpointStorage.Stored;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.request.Numbers;
-import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.AuditDescription;
 import io.vertx.core.http.HttpMethod;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -104,7 +104,7 @@ public final class CheckpointDownload {
             }
             String fileName = cell + "-" + stored.slot() + ".checkpoint";
             if (!exchange.method().equals(HttpMethod.HEAD)) {
-                exchange.record(new Audited("download-backup", fileName));
+                exchange.record(new AuditDescription("download-backup", fileName));
             }
             reply.send(stored, fileName).onComplete(sent -> {
                 if (sent.failed() && exchange.isOver()) {

@@ -4,7 +4,7 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
-import io.lockservice.server.http.exchange.CellData;
+import io.lockservice.server.http.exchange.CellIncarnations;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
@@ -66,7 +66,7 @@ public final class MemberList {
     }
 
     private static void send(Exchange exchange, Answer answer, List<Reply.ReplicaState> replicas) {
-        CellData.name(exchange, replicas);
+        CellIncarnations.name(exchange, replicas);
         exchange.sendJson(200, answer, json -> {
             json.writeStringField("tag", tag(replicas));
             CellResource.leader(json, answer);

@@ -6,7 +6,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
-import io.lockservice.server.http.exchange.CellData;
+import io.lockservice.server.http.exchange.CellIncarnations;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 
@@ -86,7 +86,7 @@ final class EventPoll {
     }
 
     private void send(EventBatch batch) {
-        CellData.name(exchange, source.replicas());
+        CellIncarnations.name(exchange, source.replicas());
         if (wishes.push() && !timeIsOver && source.sendInterim(batch.answer(), batch.json())) {
             readOn();
         } else {

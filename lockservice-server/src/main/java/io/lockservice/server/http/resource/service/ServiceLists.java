@@ -3,7 +3,7 @@ package io.lockservice.server.http.resource.service;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
-import io.lockservice.server.http.exchange.CellData;
+import io.lockservice.server.http.exchange.CellIncarnations;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.request.Cursor;
@@ -92,7 +92,7 @@ public final class ServiceLists {
         Map<Name, List<Registered>> found = new LinkedHashMap<>();
         services.forEach((name, service) -> found.put(name, filter.of(service)));
         ServiceJson.checkSize(found.values().stream().flatMap(List::stream).toList());
-        CellData.name(exchange, ((Reply.CellState) answer.reply()).replicas());
+        CellIncarnations.name(exchange, ((Reply.CellState) answer.reply()).replicas());
         exchange.sendJson(200, answer, json -> {
             json.writeObjectFieldStart("services");
             for (Map.Entry<Name, List<Registered>> each : found.entrySet()) {

@@ -4,7 +4,7 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
-import io.lockservice.server.http.exchange.CellData;
+import io.lockservice.server.http.exchange.CellIncarnations;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
@@ -67,7 +67,7 @@ public final class ServicesResource {
                 if (wantsChanges) {
                     // A revision means something only in the cell that it comes from, so the watcher must be able to
                     // tell cells apart.
-                    CellData.name(exchange, ((Reply.CellState) answer.reply()).replicas());
+                    CellIncarnations.name(exchange, ((Reply.CellState) answer.reply()).replicas());
                 }
                 if (wantsChanges && since >= 0) {
                     sendChanges(exchange, answer, name, filter, since);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The exit status says whether another start can help. */
-final class EndingTest {
+final class ExitReportTest {
     @TempDir
     private Path directory;
 
@@ -60,10 +60,10 @@ final class EndingTest {
     void whatANewerVersionWroteNeedsThatVersion() {
         assertEquals(
                 ExitStatus.REFUSED_DATA,
-                Ending.ofStart(new UnknownFormat("format 9")).status());
+                ExitReport.ofStart(new UnknownFormat("format 9")).status());
         assertEquals(
                 ExitStatus.REFUSED_DATA,
-                Ending.ofStop(new WireException("a command of format 9")).status());
+                ExitReport.ofStop(new WireException("a command of format 9")).status());
     }
 
     @Test
@@ -72,10 +72,10 @@ final class EndingTest {
         String line =
                 "cannot apply a command in slot 7 (java.lang.StackOverflowError). Keep the data directory, and see "
                         + "docs/running/point-in-time.md";
-        assertEquals(new Ending(ExitStatus.FAILED, "stopped: " + line, true), Ending.ofStop(failed));
-        assertEquals(new Ending(ExitStatus.REFUSED_DATA, "cannot start: " + line, true), Ending.ofStart(failed));
+        assertEquals(new ExitReport(ExitStatus.FAILED, "stopped: " + line, true), ExitReport.ofStop(failed));
+        assertEquals(new ExitReport(ExitStatus.REFUSED_DATA, "cannot start: " + line, true), ExitReport.ofStart(failed));
 
-        Ending full = Ending.ofStart(CommandFailed.inSlot(7, new OutOfMemoryError("Java heap space")));
+        ExitReport full = ExitReport.ofStart(CommandFailed.inSlot(7, new OutOfMemoryError("Java heap space")));
         assertEquals(ExitStatus.INVALID, full.status());
         assertTrue(full.line().matches("cannot start: the heap of .* slot 7 .*"), full.line());
     }
@@ -83,14 +83,14 @@ final class EndingTest {
     @Test
     void aHeapIsTooSmallForGoodOnlyAtAStart() {
         OutOfMemoryError full = new OutOfMemoryError("Java heap space");
-        assertEquals(ExitStatus.INVALID, Ending.ofStart(full).status());
-        assertEquals(ExitStatus.FAILED, Ending.ofStop(full).status());
+        assertEquals(ExitStatus.INVALID, ExitReport.ofStart(full).status());
+        assertEquals(ExitStatus.FAILED, ExitReport.ofStop(full).status());
     }
 
     @Test
     void aBugHasAStackTraceAndARestart() {
         assertEquals(
-                new Ending(ExitStatus.FAILED, "stopped: bug", true), Ending.ofStop(new IllegalStateException("bug")));
+                new ExitReport(ExitStatus.FAILED, "stopped: bug", true), ExitReport.ofStop(new IllegalStateException("bug")));
     }
 
     @Test
@@ -101,18 +101,18 @@ final class EndingTest {
             while (cell.send(1, "DELETE", "/v1/cell/replicas/2", "").statusCode() == 409) {
                 cell.awaitReady(1, 2);
             }
-            Ending ending = Ending.ofStop(cell.stopped().get());
-            assertEquals(ExitStatus.DONE, ending.status());
-            assertFalse(ending.needsTrace());
-            assertTrue(ending.line().contains("removed from the cell"), ending.line());
+            ExitReport report = ExitReport.ofStop(cell.stopped().get());
+            assertEquals(ExitStatus.DONE, report.status());
+            assertFalse(report.needsTrace());
+            assertTrue(report.line().contains("removed from the cell"), report.line());
         }
     }
 
     private static void expectRefused(LocalReplicas cell, ExitStatus status, String reason) {
         Throwable thrown = assertThrows(Exception.class, () -> cell.start(1));
         Throwable cause = thrown.getCause();
-        Ending ending = Ending.ofStart(thrown instanceof ExecutionException && cause != null ? cause : thrown);
-        assertTrue(ending.line().contains(reason), ending.line());
-        assertEquals(status, ending.status(), ending.line());
+        ExitReport report = ExitReport.ofStart(thrown instanceof ExecutionException && cause != null ? cause : thrown);
+        assertTrue(report.line().contains(reason), report.line());
+        assertEquals(status, report.status(), report.line());
     }
 }

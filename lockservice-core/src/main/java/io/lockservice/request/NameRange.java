@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param top the node or the rule that the request names
  * @param start what the other names begin with
  */
-public record Span(Name top, String start) {
+public record NameRange(Name top, String start) {
     /** Ends the name of a rule for a prefix. */
     public static final String ANY_END = "*";
 
-    /** The span of a request, or null if it is not recursive. */
-    public static @Nullable Span of(Request request) {
-        return Footprint.operation(request).span();
+    /** The range of a request, or null if it is not recursive. */
+    public static @Nullable NameRange of(Request request) {
+        return Footprint.operation(request).range();
     }
 
     /** Whether a rule of this name is for all names in its directory that begin like it. */
@@ -32,14 +32,14 @@ public record Span(Name top, String start) {
     }
 
     /** A node and everything below it. */
-    public static Span below(Name top) {
-        return new Span(top, top.path() + "/");
+    public static NameRange below(Name top) {
+        return new NameRange(top, top.path() + "/");
     }
 
     /** The names to which a rule can apply. */
-    public static Span ofRule(Name rule) {
-        return Span.isPrefix(rule)
-                ? new Span(rule, rule.path().substring(0, rule.path().length() - 1))
+    public static NameRange ofRule(Name rule) {
+        return NameRange.isPrefix(rule)
+                ? new NameRange(rule, rule.path().substring(0, rule.path().length() - 1))
                 : below(rule);
     }
 
@@ -48,8 +48,8 @@ public record Span(Name top, String start) {
         return name.equals(top) || name.path().startsWith(start);
     }
 
-    /** Whether a name is in both spans. */
-    public boolean overlaps(Span other) {
+    /** Whether a name is in both ranges. */
+    public boolean overlaps(NameRange other) {
         return covers(other.top) || other.covers(top) || start.startsWith(other.start) || other.start.startsWith(start);
     }
 

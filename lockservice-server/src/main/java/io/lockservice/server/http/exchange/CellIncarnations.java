@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
  * Identifies the data of a cell in replies about its history, by the incarnations of its replicas. If two replies have
  * no incarnation in common, the cell was rebuilt, and a client must not continue from its old position.
  */
-public final class CellData {
+public final class CellIncarnations {
     private static final String HEADER = "Lockservice-Data";
 
-    private CellData() {}
+    private CellIncarnations() {}
 
     /** Adds the header, unless no incarnation is known yet, which happens just after the start of a replica. */
     public static void name(Exchange exchange, List<Reply.ReplicaState> replicas) {

@@ -4,7 +4,7 @@ package io.lockservice.replica;
  * Decides when a replica checks its deadlines. At rest that is when the earliest one is due. Anything that happens may have
  * created a deadline, or made something possible that was waiting, so the next check then follows soon.
  */
-final class Pace {
+final class DeadlineCheckSchedule {
     /**
      * The longest time without a step. It is a little longer than the usual time between two heartbeats, so a replica at rest only
      * wakes up for these. It is well below the pause that counts as stalled, so such a replica does not look as if it had been
@@ -17,7 +17,7 @@ final class Pace {
     private long dueNanos;
 
     /** The first check is due at {@code nowNanos}, and later ones are at least {@code tickMs} apart. */
-    Pace(long tickMs, long nowNanos) {
+    DeadlineCheckSchedule(long tickMs, long nowNanos) {
         tickNanos = tickMs * 1_000_000;
         checkedNanos = nowNanos - tickNanos;
         dueNanos = nowNanos;

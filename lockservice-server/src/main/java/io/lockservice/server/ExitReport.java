@@ -4,7 +4,7 @@ import io.lockservice.cell.CommandFailed;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.server.driver.ReplicaDiverged;
 import io.lockservice.server.driver.ReplicaRemoved;
-import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.UnusableDataException;
 import io.lockservice.server.storage.journal.JournalCorruption;
 import io.lockservice.text.FileFailure;
 import io.lockservice.wire.UnknownFormat;
@@ -17,26 +17,26 @@ import java.io.IOException;
  * @param line what happened and what to do
  * @param needsTrace whether only a stack trace can explain it
  */
-record Ending(ExitStatus status, String line, boolean needsTrace) {
+record ExitReport(ExitStatus status, String line, boolean needsTrace) {
     /** A replica could not start. */
-    static Ending ofStart(Throwable cause) {
+    static ExitReport ofStart(Throwable cause) {
         // The state that the next start reads is as large. A running replica may only have had a peak.
         Throwable thrown = thrownBy(cause);
         String line = "cannot start: " + reason(cause);
         if (thrown instanceof OutOfMemoryError
                 && String.valueOf(thrown.getMessage()).contains("heap")) {
-            return new Ending(ExitStatus.INVALID, line, false);
+            return new ExitReport(ExitStatus.INVALID, line, false);
         }
         // Every start applies the same commands to the same state. A running replica may only have had a fault in its
         // memory.
         boolean isForGood = cause instanceof CommandFailed;
-        return new Ending(isForGood ? ExitStatus.REFUSED_DATA : statusOf(cause), line, isForGood);
+        return new ExitReport(isForGood ? ExitStatus.REFUSED_DATA : statusOf(cause), line, isForGood);
     }
 
     /** A running replica had to stop. */
-    static Ending ofStop(Throwable cause) {
+    static ExitReport ofStop(Throwable cause) {
         ExitStatus status = statusOf(cause);
-        return new Ending(
+        return new ExitReport(
                 status, "stopped: " + reason(cause), status.restartMayHelp() && !(cause instanceof ReplicaDiverged));
     }
 
@@ -44,7 +44,7 @@ record Ending(ExitStatus status, String line, boolean needsTrace) {
         if (cause instanceof ReplicaRemoved) {
             return ExitStatus.DONE;
         }
-        boolean isOfData = cause instanceof RefusedData
+        boolean isOfData = cause instanceof UnusableDataException
                 || cause instanceof JournalCorruption
                 || cause instanceof UnknownFormat
                 || cause instanceof WireException;

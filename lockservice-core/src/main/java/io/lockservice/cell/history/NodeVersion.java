@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param since from when on it is known to hold this
  * @param author who made that change; null if unknown, or if the cell did
  */
-public record Version(
+public record NodeVersion(
         @Nullable NodeKind kind,
         Content content,
         long checksum,
         Acl acl,
-        Mark since,
+        RevisionAndTime since,
         @Nullable String author) {
     /** Whether both have the same kind and content. */
-    public boolean isSameAs(Version other) {
+    public boolean isSameAs(NodeVersion other) {
         return kind == other.kind && checksum == other.checksum && content.equals(other.content);
     }
 }

@@ -18,11 +18,11 @@ import java.util.function.Function;
  * Sends a write. If its outcome is unknown, retries it with the same idempotency key until the outcome is known, so that it takes
  * effect at most once. Call it on the event loop.
  */
-final class Settling {
+final class RetriedWrite {
     /** Default time to wait for an unknown outcome. */
     static final Duration DEFAULT = Duration.ofMinutes(1);
 
-    private Settling() {}
+    private RetriedWrite() {}
 
     /** After {@code within}, which includes time during which the machine was suspended, fails with the {@link OutcomeUnknownException}. */
     static <T> Future<T> write(LockServiceClient client, ApiCall<T> write, Duration within) {

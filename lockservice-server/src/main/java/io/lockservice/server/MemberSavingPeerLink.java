@@ -18,8 +18,8 @@ import java.util.concurrent.Executors;
  * Stores the members and the id of the cell on disk whenever they change. If the data of this replica is damaged at its next
  * start, it must know whether other replicas have the same data, and their addresses.
  */
-record RememberingLink(ReplicaBus bus, DataDirectory directory) implements PeerLink {
-    private static final Logger LOG = System.getLogger(RememberingLink.class.getName());
+record MemberSavingPeerLink(ReplicaBus bus, DataDirectory directory) implements PeerLink {
+    private static final Logger LOG = System.getLogger(MemberSavingPeerLink.class.getName());
 
     @Override
     public void send(int to, Message message) {

@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Waits for results of an event loop, on a thread that may block. Throws the exception if the operation failed. */
-final class Waiting {
+final class BlockingFutures {
     private static final long LONGEST_CLOSE_S = 10;
 
-    private Waiting() {}
+    private BlockingFutures() {}
 
     /** Waits for the result of {@code future}. */
     static <T> T on(Future<T> future) throws Exception {

@@ -8,13 +8,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The sizes of objects on a heap with compressed references, in bytes. */
-public final class Heap {
+public final class ObjectSizes {
     /** A string and its array, without the characters. */
     private static final int STRING = 44;
 
     private static final char LAST_OF_ONE_BYTE = 0xFF;
 
-    private Heap() {}
+    private ObjectSizes() {}
 
     /** The size of a string. Null and the empty string are shared, and cost nothing. */
     public static int of(@Nullable String text) {

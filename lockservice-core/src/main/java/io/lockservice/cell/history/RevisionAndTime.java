@@ -3,12 +3,12 @@ package io.lockservice.cell.history;
 import io.lockservice.api.history.Moment;
 
 /** When a change happened: its revision, and its time in milliseconds since 1970, or 0 if that is unknown. */
-public record Mark(long revision, long timeMs) {
+public record RevisionAndTime(long revision, long timeMs) {
     /** Before all changes. */
-    public static final Mark START = new Mark(0, 0);
+    public static final RevisionAndTime START = new RevisionAndTime(0, 0);
 
     /** After all moments. */
-    static final Mark NEVER = new Mark(Long.MAX_VALUE, Long.MAX_VALUE);
+    static final RevisionAndTime NEVER = new RevisionAndTime(Long.MAX_VALUE, Long.MAX_VALUE);
 
     /** Whether the change had not happened yet at {@code moment}. */
     public boolean isAfter(Moment moment) {
@@ -16,11 +16,11 @@ public record Mark(long revision, long timeMs) {
     }
 
     /** Takes each field by itself, because a restore raises the revisions of nodes but not their times. */
-    Mark min(Mark other) {
-        return new Mark(Math.min(revision, other.revision), Math.min(timeMs, other.timeMs));
+    RevisionAndTime min(RevisionAndTime other) {
+        return new RevisionAndTime(Math.min(revision, other.revision), Math.min(timeMs, other.timeMs));
     }
 
-    Mark max(Mark other) {
-        return new Mark(Math.max(revision, other.revision), Math.max(timeMs, other.timeMs));
+    RevisionAndTime max(RevisionAndTime other) {
+        return new RevisionAndTime(Math.max(revision, other.revision), Math.max(timeMs, other.timeMs));
     }
 }

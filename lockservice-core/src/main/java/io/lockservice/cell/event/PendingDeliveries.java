@@ -4,7 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.codec.Fields;
 import io.lockservice.api.codec.HandleFields;
 import io.lockservice.api.event.SessionEvent;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireException;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The notices that are not yet in the inboxes of all their sessions, the oldest first. There is one queue for all, so that each session
  * gets its events in order. It is empty unless a command had more sessions to tell than fit into a chunk.
  */
-public final class Undelivered implements Table {
+public final class PendingDeliveries implements Table {
     private static final int DELIVERY_BYTES = 300;
 
     private final ArrayDeque<Delivery> queue = new ArrayDeque<>();
@@ -67,7 +67,7 @@ public final class Undelivered implements Table {
 
         private long heapBytes() {
             // Each source has a name that is at most as long as that of the event.
-            return DELIVERY_BYTES + (notice instanceof SessionEvent.Happened it ? 2L * Heap.of(it.event()) : 0);
+            return DELIVERY_BYTES + (notice instanceof SessionEvent.Happened it ? 2L * ObjectSizes.of(it.event()) : 0);
         }
     }
 

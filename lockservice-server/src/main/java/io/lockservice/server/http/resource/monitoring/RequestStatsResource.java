@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** {@code GET /v1/cell/history}: requests and latency of the last hour, as this replica has counted them. */
-public record CellHistory(int replica, Supplier<List<Sample>> samples) {
+public record RequestStatsResource(int replica, Supplier<List<Sample>> samples) {
 
     /** The length of a sample. */
     public static final int INTERVAL_MS = 10_000;
@@ -33,7 +33,7 @@ public record CellHistory(int replica, Supplier<List<Sample>> samples) {
         exchange.sendJson(200, json -> {
             json.writeNumberField("replica", replica);
             json.writeNumberField("intervalMs", INTERVAL_MS);
-            JsonText.objects(json, "samples", samples.get(), CellHistory::sample);
+            JsonText.objects(json, "samples", samples.get(), RequestStatsResource::sample);
         });
     }
 

@@ -1,7 +1,7 @@
 package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,9 +15,9 @@ import java.util.TreeSet;
  * @param waiting nodes whose lock it waits for
  * @param ephemerals nodes that it owns
  */
-public record Belongings(TreeSet<Name> held, TreeSet<Name> waiting, TreeSet<Name> ephemerals) {
-    public static Belongings none() {
-        return new Belongings(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+public record SessionResources(TreeSet<Name> held, TreeSet<Name> waiting, TreeSet<Name> ephemerals) {
+    public static SessionResources none() {
+        return new SessionResources(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
     }
 
     /** The three sets. */
@@ -29,8 +29,8 @@ public record Belongings(TreeSet<Name> held, TreeSet<Name> waiting, TreeSet<Name
         return held.contains(name) || waiting.contains(name) || ephemerals.contains(name);
     }
 
-    public boolean hasAnyIn(Span span) {
-        return span.coversAny(held) || span.coversAny(waiting) || span.coversAny(ephemerals);
+    public boolean hasAnyIn(NameRange range) {
+        return range.coversAny(held) || range.coversAny(waiting) || range.coversAny(ephemerals);
     }
 
     /** The last name in name order; empty if the session has nothing. */
@@ -42,7 +42,7 @@ public record Belongings(TreeSet<Name> held, TreeSet<Name> waiting, TreeSet<Name
     }
 
     /** Moves all that the session has at {@code name} to {@code other}. */
-    public void move(Name name, Belongings other) {
+    public void move(Name name, SessionResources other) {
         move(name, held, other.held);
         move(name, waiting, other.waiting);
         move(name, ephemerals, other.ephemerals);

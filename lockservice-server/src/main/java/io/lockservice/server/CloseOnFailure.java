@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Closes opened resources in reverse order if a later step fails. For use by one thread. */
-final class Undo implements AutoCloseable {
-    private static final Logger LOG = System.getLogger(Undo.class.getName());
+final class CloseOnFailure implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(CloseOnFailure.class.getName());
 
     private final Deque<Step> steps = new ArrayDeque<>();
 
@@ -17,12 +17,12 @@ final class Undo implements AutoCloseable {
     }
 
     /** Registers {@code step}, which closes the resource that was just opened. */
-    void later(Step step) {
+    void add(Step step) {
         steps.push(step);
     }
 
     /** Keeps all resources open, because every step succeeded. */
-    void nothing() {
+    void keepOpen() {
         steps.clear();
     }
 

@@ -14,7 +14,7 @@ import io.lockservice.cell.state.DedupTable;
 import io.lockservice.cell.state.PendingWork;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Acl;
-import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -22,13 +22,13 @@ import io.lockservice.cell.write.Execution;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
-import io.lockservice.request.Span;
+import io.lockservice.request.NameRange;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What a write would cost in the current state, for the leader to decide before it proposes. */
-public final class Forecast {
+public final class WriteCostEstimator {
     /** For the outcome and the events of an operation. */
     private static final int OPERATION_BYTES = 500;
 
@@ -49,7 +49,7 @@ public final class Forecast {
     private final Execution execution;
     private final FanOutEstimator fanOut;
 
-    public Forecast(State state, DedupTable dedup, Rights rights, Execution execution) {
+    public WriteCostEstimator(State state, DedupTable dedup, Rights rights, Execution execution) {
         this.state = state;
         this.dedup = dedup;
         this.rights = rights;
@@ -83,19 +83,19 @@ public final class Forecast {
         return operation.name() == null || !operation.addsData()
                 ? 0
                 : created(operation.node(), Objects.requireNonNullElse(operation.content(), Content.EMPTY))
-                        + 3L * Heap.of(operation.attributes());
+                        + 3L * ObjectSizes.of(operation.attributes());
     }
 
     private long otherBytes(Action action, Operation operation) {
         return switch (action) {
-            case LOCK -> WAITER_BYTES + 2L * Heap.of(operation.node()) + refusalBytes(operation.node());
+            case LOCK -> WAITER_BYTES + 2L * ObjectSizes.of(operation.node()) + refusalBytes(operation.node());
             case OPEN_HANDLE -> HANDLE_BYTES;
             case OPEN_SESSION ->
                 CLIENT_BYTES + new Session(operation.session(), "", 0, operation.attributes(), 0, false).heapBytes();
             case SET_ACL ->
-                operation.span() == null || operation.acls() == null
+                operation.range() == null || operation.acls() == null
                         ? 0
-                        : spread(operation.span(), Acl.of(operation.acls()));
+                        : spread(operation.range(), Acl.of(operation.acls()));
             case CREATE,
                     CREATE_NEW,
                     CREATE_NUMBERED,
@@ -166,12 +166,12 @@ public final class Forecast {
             Node top = state.namespace().find(operation.node());
             return top == null ? 0 : work.deletionWork(top);
         }
-        return operation.span() == null ? 0 : work.chunkSize();
+        return operation.range() == null ? 0 : work.chunkSize();
     }
 
-    /** The last nodes of a large span stand for all that it may have. */
-    private long spread(Span span, Acl acl) {
-        List<Name> names = state.namespace().lastIn(span, null, MOST_WEIGHED);
+    /** The last nodes of a large range stand for all that it may have. */
+    private long spread(NameRange range, Acl acl) {
+        List<Name> names = state.namespace().lastIn(range, null, MOST_WEIGHED);
         long bytes = names.stream()
                 .mapToLong(
                         name -> Math.max(0, acl.heapBytes() - state.aclOf(name).heapBytes()))
@@ -179,7 +179,7 @@ public final class Forecast {
         if (names.size() < MOST_WEIGHED) {
             return acl.heapBytes() + bytes;
         }
-        Name home = Span.homeOf(span.top());
+        Name home = NameRange.homeOf(range.top());
         // No total has the whole of these two.
         int most = state.namespace().isRoot(home) || (home.depth() == 1 && home.isIn(Node.SERVICES))
                 ? state.namespace().size()
@@ -190,12 +190,12 @@ public final class Forecast {
     /** The node and its event, and the same for each missing directory above it. No request makes a parent with a long name. */
     private long created(Name name, Content content) {
         long each = NODE_BYTES + (state.isAnyRestricted() ? state.aclOf(name).heapBytes() : 0);
-        long bytes = each + Node.heapBytes(name, content) + Heap.of(name);
+        long bytes = each + Node.heapBytes(name, content) + ObjectSizes.of(name);
         if (state.namespace().find(name) == null) {
             for (Name above = name.parent();
                     above != null && state.namespace().find(above) == null && !above.isLong();
                     above = above.parent()) {
-                bytes += each + Node.heapBytes(above, Content.EMPTY) + Heap.of(above);
+                bytes += each + Node.heapBytes(above, Content.EMPTY) + ObjectSizes.of(above);
             }
         }
         return bytes;
@@ -210,9 +210,9 @@ public final class Forecast {
         }
         Lock.Hold last = holds.get(holds.size() - 1);
         return (long) holds.size()
-                * (Heap.of(last.session())
-                        + Heap.of(last.note())
-                        + Heap.of(state.sessions().clientOf(last.session())));
+                * (ObjectSizes.of(last.session())
+                        + ObjectSizes.of(last.note())
+                        + ObjectSizes.of(state.sessions().clientOf(last.session())));
     }
 
     /** The bytes of the outcome that the call gets again if its idempotency key is known, else 0. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread. All methods block.
  */
-public final class StoppedData implements AutoCloseable {
+public final class OfflineDataReader implements AutoCloseable {
     private final Path directory;
     private final DirectoryLock lock;
     private final DirectoryIdentity identity;
@@ -38,7 +38,7 @@ public final class StoppedData implements AutoCloseable {
     private final Set<String> damage = new LinkedHashSet<>();
     private boolean isJournalDamaged;
 
-    private StoppedData(Path directory, DirectoryLock lock, @Nullable Integer maxContentBytes) throws IOException {
+    private OfflineDataReader(Path directory, DirectoryLock lock, @Nullable Integer maxContentBytes) throws IOException {
         this.directory = directory;
         this.lock = lock;
         identity = DirectoryIdentity.read(directory);
@@ -72,13 +72,13 @@ public final class StoppedData implements AutoCloseable {
      * @param maxContentBytes the configured limit, or null if it is not known. Only data of version 1 need it
      * @throws DataDirectoryException if it is not a data directory, is in use, or cannot be trusted
      */
-    public static StoppedData open(Path directory, @Nullable Integer maxContentBytes) throws IOException {
+    public static OfflineDataReader open(Path directory, @Nullable Integer maxContentBytes) throws IOException {
         if (!DataFile.IDENTITY.isIn(directory)) {
             throw DataDirectoryException.withoutIdentity(directory);
         }
         DirectoryLock lock = DirectoryLock.acquireToRead(directory);
         try {
-            return new StoppedData(directory, lock, maxContentBytes);
+            return new OfflineDataReader(directory, lock, maxContentBytes);
         } catch (IOException | RuntimeException refused) {
             lock.close();
             throw refused;

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
  * that while it lasts. A replica that reports nothing has enough. The leader lets the state grow only if a majority has
  * enough disk space. It hands over if its own disk is low and a follower has more space.
  */
-public final class DiskRooms {
+public final class PeerDiskSpace {
     private static final long TELL_EVERY_NANOS = 500_000_000;
 
     /** How long a report counts. Several reports in a row may be lost. */
@@ -47,7 +47,7 @@ public final class DiskRooms {
     private long ledSinceNanos;
 
     /** {@code send} reports this replica's disk space to another replica. The message may be lost. */
-    public DiskRooms(int self, Paxos paxos, BiConsumer<Integer, DiskSpace> send) {
+    public PeerDiskSpace(int self, Paxos paxos, BiConsumer<Integer, DiskSpace> send) {
         this.self = self;
         this.membership = paxos.membership();
         this.leadership = paxos.leadership();

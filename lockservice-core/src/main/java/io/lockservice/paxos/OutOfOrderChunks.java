@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * Chunks of chosen entries that wait for the slots before them. A peer sends several chunks at a time and none twice, so
  * dropping one that has overtaken another would cost a timeout.
  */
-final class EarlyChunks {
+final class OutOfOrderChunks {
     /** As many chunks as two peers may have in flight. */
     static final int KEPT = 2 * LogSender.MOST_CHUNKS;
 

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-final class AuditedTest {
+final class AuditDescriptionTest {
     private static final Identity CAROL = new Identity("carol", true, Credentials.TOKEN, Long.MAX_VALUE);
     private static final Name ACL = new Name("/ls/local/acl/team");
 
-    private static @Nullable Audited of(Request request) {
-        return Audited.of(request, CAROL);
+    private static @Nullable AuditDescription of(Request request) {
+        return AuditDescription.of(request, CAROL);
     }
 
     private static Request write(Name name) {
@@ -30,22 +30,22 @@ final class AuditedTest {
     @Test
     void aChangeOfTheAclOfAZnodeIsAuditedButNoOtherAttribute() {
         Name znode = new Name("/ls/local/zookeeper/secret");
-        Request removal = new Request.UpdateFile(znode, null, Map.of(Audited.ZNODE_ACL, ""));
+        Request removal = new Request.UpdateFile(znode, null, Map.of(AuditDescription.ZNODE_ACL, ""));
         Request inTransaction = new Request.Transaction(List.of(), List.of(removal), List.of());
 
-        assertEquals(List.of(new Audited("set-znode-acl", znode.path())), Audited.atMost(inTransaction, null, CAROL));
+        assertEquals(List.of(new AuditDescription("set-znode-acl", znode.path())), AuditDescription.atMost(inTransaction, null, CAROL));
         assertEquals(
                 List.of(true, false),
                 Stream.of(inTransaction, new Request.UpdateFile(znode, null, Map.of("note", "x")))
-                        .map(Audited::canConcern)
+                        .map(AuditDescription::canConcern)
                         .toList());
     }
 
     @Test
     void aChangeOfWhoMayDoWhatIsRecorded() {
-        assertEquals(new Audited("change-acl-file", ACL.path()), of(write(ACL)));
+        assertEquals(new AuditDescription("change-acl-file", ACL.path()), of(write(ACL)));
         assertEquals(
-                new Audited("change-acl-file", "/ls/local/acl"),
+                new AuditDescription("change-acl-file", "/ls/local/acl"),
                 of(new Request.DeleteNode(new Name("/ls/local/acl"), true, Condition.NONE)));
         assertNull(of(write(new Name("/ls/local/aclx/team"))));
         assertNull(of(write(new Name("/ls/local/app/acl/team"))));
@@ -54,13 +54,13 @@ final class AuditedTest {
     @Test
     void theEndOfSomebodyElsesSessionIsRecordedWithoutItsId() {
         String bobs = SessionOwner.id("secret", "bob");
-        assertEquals(new Audited("end-session", SessionOwner.of(bobs)), of(new Request.CloseSession(bobs, 0)));
+        assertEquals(new AuditDescription("end-session", SessionOwner.of(bobs)), of(new Request.CloseSession(bobs, 0)));
         assertNull(of(new Request.CloseSession(SessionOwner.id("secret", "carol"), 0)));
     }
 
     @Test
     void changesOfTheCellAreRecorded() {
-        assertEquals(new Audited("force-remove-replica", "3"), of(new Request.RemoveReplica(3, true)));
-        assertEquals(new Audited("move-leader", "2"), of(new Request.MoveLeader(2)));
+        assertEquals(new AuditDescription("force-remove-replica", "3"), of(new Request.RemoveReplica(3, true)));
+        assertEquals(new AuditDescription("move-leader", "2"), of(new Request.MoveLeader(2)));
     }
 }

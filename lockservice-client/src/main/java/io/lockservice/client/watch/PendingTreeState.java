@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The next state of a copy. It collects what a load and the events bring, until it is a state that the cell has had.
  *
  * <p>The pages of a load have different revisions. But a node that has changed since the load began has an event, and its last event
- * decides. So the draft is right once it has the events up to the last page, and a content for each file. Confined to the loop.
+ * decides. So the pending state is right once it has the events up to the last page, and a content for each file. Confined to the loop.
  */
-final class Draft {
+final class PendingTreeState {
     private static final Content EMPTY = new Content(new byte[0]);
 
     /** About the length of a stat in a reply. */
@@ -40,8 +40,8 @@ final class Draft {
     private long loadedAt;
     private long loadedBytes;
 
-    /** A draft that changes {@code copy}, or replaces it if {@code isLoad}. */
-    Draft(String root, Map<String, Contents> copy, boolean isLoad) {
+    /** A pending state that changes {@code copy}, or replaces it if {@code isLoad}. */
+    PendingTreeState(String root, Map<String, Contents> copy, boolean isLoad) {
         this.root = root;
         this.copy = copy;
         this.isLoad = isLoad;

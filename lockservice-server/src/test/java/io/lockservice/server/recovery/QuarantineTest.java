@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SetAsideTest {
+class QuarantineTest {
     private static final JournalSettings SETTINGS = new JournalSettings(1 << 16, 1 << 16, 1 << 14);
 
     @TempDir
@@ -55,28 +55,28 @@ class SetAsideTest {
     @Test
     void keepsDistrustedDataButDoesNotUseIt() throws IOException {
         try (DataDirectory directory = open()) {
-            SetAside.mark(directory.path(), "it lied");
+            Quarantine.mark(directory.path(), "it lied");
         }
         try (DataDirectory directory = open();
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertNotEquals(dataIncarnation, directory.dataIncarnation());
             assertTrue(directory.incarnation() >= incarnation, "its peers accept the incarnation");
             assertEquals(List.of(), Records.replay(journal));
-            assertEquals(List.of(path.resolve("set-aside-1")), SetAside.in(directory.path()));
+            assertEquals(List.of(path.resolve("set-aside-1")), Quarantine.in(directory.path()));
         }
         assertEquals("it lied\n", Files.readString(path.resolve("set-aside-1/distrusted")));
     }
 
     @Test
     void doesNotUseDistrustedDataAfterACrash() throws IOException {
-        SetAside.distrust(path, "it lied");
+        Quarantine.distrust(path, "it lied");
         Path kept = path.resolve("set-aside-1");
         Files.createDirectories(kept);
         Files.move(path.resolve("identity"), kept.resolve("identity"));
         try (DataDirectory directory = open();
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(List.of(), Records.replay(journal));
-            assertEquals(List.of(kept), SetAside.in(directory.path()), "it continued where it had stopped");
+            assertEquals(List.of(kept), Quarantine.in(directory.path()), "it continued where it had stopped");
             assertTrue(Files.exists(kept.resolve("journal")));
         }
     }
@@ -87,29 +87,29 @@ class SetAsideTest {
         for (int time = 1; time <= 4; time++) {
             try (DataDirectory directory = open()) {
                 write(directory, Records.promised(time));
-                SetAside.mark(directory.path(), "time " + time);
+                Quarantine.mark(directory.path(), "time " + time);
             }
         }
         try (DataDirectory directory = open()) {
             assertTrue(DataFile.REJOINING.isIn(path));
-            assertEquals(4, SetAside.in(directory.path()).size());
-            SetAside.votesAgain(path);
+            assertEquals(4, Quarantine.in(directory.path()).size());
+            Quarantine.votesAgain(path);
             assertFalse(DataFile.REJOINING.isIn(path));
             assertEquals(
-                    List.of(path.resolve("set-aside-3"), path.resolve("set-aside-4")), SetAside.in(directory.path()));
+                    List.of(path.resolve("set-aside-3"), path.resolve("set-aside-4")), Quarantine.in(directory.path()));
         }
     }
 
     /** The reason is worded as version 1 (commit 102d4c8) wrote it. */
     @Test
     void doesNotSetAsideAStateThatDiffersEvenIfAnEarlierVersionDistrustedIt() throws IOException {
-        SetAside.distrust(
+        Quarantine.distrust(
                 path, "behind slot 300 the state of this replica has digest 1, that of a majority 2; and so on");
         try (DataDirectory directory = open();
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(dataIncarnation, directory.dataIncarnation());
             assertEquals(List.of(Records.promised(4)), Records.replay(journal));
-            assertEquals(List.of(), SetAside.in(directory.path()));
+            assertEquals(List.of(), Quarantine.in(directory.path()));
             DivergenceMarker found = directory.difference();
             assertEquals(300, found == null ? 0 : found.slot());
         }
@@ -119,17 +119,17 @@ class SetAsideTest {
     void setsDataWithADamagedIdentityAside() throws IOException {
         Files.writeString(path.resolve("identity"), "lockservice-data 1\ncell x\n");
         assertThrows(DamagedIdentity.class, this::open);
-        SetAside.distrust(path, "no identity");
+        Quarantine.distrust(path, "no identity");
         try (DataDirectory directory = open()) {
-            assertEquals(1, SetAside.in(directory.path()).size());
+            assertEquals(1, Quarantine.in(directory.path()).size());
         }
     }
 
     @Test
     void refusesADirectoryInUse() throws IOException {
         try (DataDirectory directory = open()) {
-            assertThrows(DataDirectoryException.class, () -> SetAside.distrust(path, "why"));
-            assertEquals(List.of(), SetAside.in(directory.path()));
+            assertThrows(DataDirectoryException.class, () -> Quarantine.distrust(path, "why"));
+            assertEquals(List.of(), Quarantine.in(directory.path()));
         }
     }
 }

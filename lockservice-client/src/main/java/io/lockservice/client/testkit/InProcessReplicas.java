@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The replicas of a cell, controlled as if each were a process of its own. All methods block, so they must not be
  * called on an event loop.
  */
-final class ReplicaProcesses {
+final class InProcessReplicas {
     /** The role of the leader in {@link ReplicaStatus}. */
     private static final String LEADER = "leader";
 
@@ -30,16 +30,16 @@ final class ReplicaProcesses {
     private final Map<Integer, ReplicaServer> running = new ConcurrentSkipListMap<>();
     private final Map<Integer, Pause> pauses = new ConcurrentSkipListMap<>();
 
-    private ReplicaProcesses(CellConfig config, TemporaryDirectory data, List<ReplicaServer> started) {
+    private InProcessReplicas(CellConfig config, TemporaryDirectory data, List<ReplicaServer> started) {
         this.config = config;
         this.data = data;
         started.forEach(each -> running.put(each.id(), each));
     }
 
-    static ReplicaProcesses start(CellConfig config, TemporaryDirectory data) {
+    static InProcessReplicas start(CellConfig config, TemporaryDirectory data) {
         EmbeddedCell cell = BoundedWaits.await(
-                EmbeddedCell.start(config, data.directory(), ReplicaProcesses::failed), "starting the cell");
-        return new ReplicaProcesses(config, data, cell.replicas());
+                EmbeddedCell.start(config, data.directory(), InProcessReplicas::failed), "starting the cell");
+        return new InProcessReplicas(config, data, cell.replicas());
     }
 
     private static void failed(Throwable cause) {
@@ -161,7 +161,7 @@ final class ReplicaProcesses {
             running.put(
                     id,
                     BoundedWaits.await(
-                            ReplicaServer.start(config, id, data.ofReplica(id), ReplicaProcesses::failed),
+                            ReplicaServer.start(config, id, data.ofReplica(id), InProcessReplicas::failed),
                             "starting replica " + id));
         }
     }

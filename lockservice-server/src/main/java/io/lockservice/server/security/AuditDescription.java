@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason why, in the caller's words. Empty if the caller gave none
  * @param details further fields of the line
  */
-public record Audited(String action, String target, String reason, Map<String, @Nullable Object> details) {
+public record AuditDescription(String action, String target, String reason, Map<String, @Nullable Object> details) {
     static final String ACL_FILE = "change-acl-file";
     static final String CHANGE_INSTANCE = "change-instance";
     static final String FORCE_RELEASE = "force-release";
@@ -38,25 +38,25 @@ public record Audited(String action, String target, String reason, Map<String, @
     public static final String ZNODE_ACL = Ledger.ZNODE_ACL;
 
     /** An action without a reason. */
-    public Audited(String action, String target) {
+    public AuditDescription(String action, String target) {
         this(action, target, "", Map.of());
     }
 
     /** The same action with a reason. */
-    public Audited because(String why) {
-        return new Audited(action, target, why, details);
+    public AuditDescription because(String why) {
+        return new AuditDescription(action, target, why, details);
     }
 
     /** The same action with another field. */
-    Audited with(String field, @Nullable Object value) {
+    AuditDescription with(String field, @Nullable Object value) {
         Map<String, @Nullable Object> more = new LinkedHashMap<>(details);
         more.put(field, value);
-        return new Audited(action, target, reason, more);
+        return new AuditDescription(action, target, reason, more);
     }
 
     /** Whether a request can change something that is audited. Most writes cannot, and cost the audit nothing. */
     public static boolean canConcern(Request request) {
-        return !(request instanceof Request.Read) && Footprint.of(request).any(Audited::canConcern);
+        return !(request instanceof Request.Read) && Footprint.of(request).any(AuditDescription::canConcern);
     }
 
     /** A deletion, or the closing of a handle, can reach nodes and holds that the request does not name. */
@@ -80,28 +80,28 @@ public record Audited(String action, String target, String reason, Map<String, @
      *
      * @param reply null if there is none
      */
-    static List<Audited> atMost(Request request, @Nullable Reply reply, Identity who) {
+    static List<AuditDescription> atMost(Request request, @Nullable Reply reply, Identity who) {
         boolean overridesOwners = ClientCall.isOperator(who.inCell());
-        List<Audited> actions = new ArrayList<>();
+        List<AuditDescription> actions = new ArrayList<>();
         for (Operation each : Footprint.of(request).operationsFor(reply)) {
-            Audited asked = of(each, who);
+            AuditDescription asked = of(each, who);
             if (asked != null) {
                 actions.add(asked);
             } else if (overridesOwners && each.does(Action.DELETE)) {
-                actions.add(new Audited("delete", each.target()));
+                actions.add(new AuditDescription("delete", each.target()));
             } else if (overridesOwners && each.does(Action.WRITE) && isInServices(each.node())) {
-                actions.add(new Audited(CHANGE_INSTANCE, each.target()));
+                actions.add(new AuditDescription(CHANGE_INSTANCE, each.target()));
             }
         }
         return actions;
     }
 
     /** The audited action that {@code request} asks for, or null. A transaction asks for none: only operations that ran count. */
-    public static @Nullable Audited of(Request request, Identity who) {
+    public static @Nullable AuditDescription of(Request request, Identity who) {
         return of(Footprint.operation(request), who);
     }
 
-    static @Nullable Audited of(Operation operation, Identity who) {
+    static @Nullable AuditDescription of(Operation operation, Identity who) {
         String action = operation.kind().auditAction();
         if (action == null) {
             return ofNode(operation);
@@ -109,9 +109,9 @@ public record Audited(String action, String target, String reason, Map<String, @
             // The end of the id stands for the owner. The rest could be a secret.
             return SessionOwner.mayUse(operation.session(), who.principal())
                     ? null
-                    : new Audited(action, SessionOwner.of(operation.session()));
+                    : new AuditDescription(action, SessionOwner.of(operation.session()));
         }
-        Audited audited = new Audited(operation.isForced() ? "force-" + action : action, operation.target());
+        AuditDescription audited = new AuditDescription(operation.isForced() ? "force-" + action : action, operation.target());
         if (operation.request() instanceof Request.SetHistoryRule set) {
             return audited.with("versions", set.rule().versions())
                     .with("keepMs", set.rule().keepMs());
@@ -121,11 +121,11 @@ public record Audited(String action, String target, String reason, Map<String, @
             return audited;
         }
         audited = audited.with("read", acls.read()).with("write", acls.write()).with("change", acls.change());
-        return operation.does(Action.CHANGE_RULES) ? audited : audited.with("recursive", operation.span() != null);
+        return operation.does(Action.CHANGE_RULES) ? audited : audited.with("recursive", operation.range() != null);
     }
 
     /** Principals are listed in files, and instances are drained by files. So a write of such a file is more than a write. */
-    private static @Nullable Audited ofNode(Operation operation) {
+    private static @Nullable AuditDescription ofNode(Operation operation) {
         if (operation.does(Action.LOCK)
                 || !(operation.creates() || operation.does(Action.WRITE) || operation.does(Action.DELETE))) {
             return null;
@@ -134,20 +134,20 @@ public record Audited(String action, String target, String reason, Map<String, @
                     ? undrain(operation.node())
                     : drain(operation.node(), operation.content());
         } else if (setsZnodeAcl(operation)) {
-            return new Audited("set-znode-acl", operation.target());
+            return new AuditDescription("set-znode-acl", operation.target());
         }
-        return isInAcls(operation.node()) ? new Audited(ACL_FILE, operation.target()) : null;
+        return isInAcls(operation.node()) ? new AuditDescription(ACL_FILE, operation.target()) : null;
     }
 
-    private static Audited drain(Name mark, @Nullable Content content) {
-        Audited drain = new Audited("drain", InstanceMark.DRAIN.instanceOf(mark).path());
+    private static AuditDescription drain(Name mark, @Nullable Content content) {
+        AuditDescription drain = new AuditDescription("drain", InstanceMark.DRAIN.instanceOf(mark).path());
         String reason = content == null ? "" : Drain.of(content, 0, null).reason();
         return reason.isEmpty() ? drain : drain.with("reason", reason);
     }
 
     /** The deletion of the file that drains an instance. */
-    static Audited undrain(Name mark) {
-        return new Audited("undrain", InstanceMark.DRAIN.instanceOf(mark).path());
+    static AuditDescription undrain(Name mark) {
+        return new AuditDescription("undrain", InstanceMark.DRAIN.instanceOf(mark).path());
     }
 
     static boolean isInAcls(Name name) {

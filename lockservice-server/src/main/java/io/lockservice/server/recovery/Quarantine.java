@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: except for {@link #distrust}, the caller must hold the data directory's lock. All methods block.
  */
-public final class SetAside {
+public final class Quarantine {
     private static final int KEPT = 2;
 
     /** The reason with which earlier versions marked data whose state differs. */
     private static final Pattern ONLY_DIFFERENT =
             Pattern.compile("behind slot (\\d{1,18}) the state of this replica has digest .*", Pattern.DOTALL);
 
-    private SetAside() {}
+    private Quarantine() {}
 
     /**
      * Durably marks the data in a directory that no process uses as not trustworthy. The next start sets it aside and
@@ -115,7 +115,7 @@ public final class SetAside {
         return Volume.names(directory).stream()
                 .filter(DataFile.SET_ASIDE::hasName)
                 .map(directory::resolve)
-                .sorted(Comparator.comparingInt(SetAside::numberOf))
+                .sorted(Comparator.comparingInt(Quarantine::numberOf))
                 .toList();
     }
 
