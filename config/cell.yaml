@@ -11,19 +11,20 @@
 #
 # Names that end in Ms are durations in milliseconds, and names that end in Bytes are sizes in bytes. Numbers are decimal, with
 # or without quotes. The two numbers in brackets are the smallest and the largest value that is allowed.
+# docs/reference/configuration.md is generated from the comments below.
 
 # The name of the cell, which can never be changed. The names of its files and locks start with /ls/<cell>. Allowed are 1 to
-# 255 bytes without a slash, or 1 to 63 letters, digits and hyphens if a replica has a `dns` port.
+# 255 bytes without a slash, or 1 to 63 letters, digits and hyphens if a replica has a `dns` port. Required.
 cell: local
 
 # The first members of the cell. A new cell starts to serve once all of them run. After that, members are added and removed
-# with /v1/cell/replicas, and a replica uses this list only to find the others and to tell them its own address.
-#   id      [1 to 255] Different for each replica.
+# with /v1/cell/replicas, and a replica uses this list only to find the others and to tell them its own address. Required.
+#   id      [1 to 255] The number of the replica, different for each. Required.
 #   host    The host name or IP address at which clients and other replicas reach this replica. Not 0.0.0.0, which belongs in
-#           `listen`. Host names are looked up again for each new connection.
+#           `listen`. Host names are looked up again for each new connection. Required.
 #   listen  The address on which the replica listens, for example 0.0.0.0 for all. Default: the same as `host`.
-#   bus     The port for the other replicas. Keep it private, or use `tls`.
-#   http    The port of the HTTP API.
+#   bus     The port for the other replicas. Keep it private, or use `tls`. Required.
+#   http    The port of the HTTP API. Required.
 #   dns     The port of the DNS server, for UDP and TCP. Default: none, and the replica has no DNS server.
 #   zookeeper  The port for programs written for ZooKeeper. It has TLS if `tls.http` is true. Default: none, and the replica has no such port.
 #   zookeeperPlain  A port without TLS beside a port `zookeeper` with TLS, so that programs can change one by one. It needs
@@ -38,15 +39,16 @@ replicas:
 
 # TLS with certificates for both sides of each connection between replicas, and optionally for clients. The files are in PEM
 # format, and a replica reads them again when they change. Relative paths start at the directory of this file. {id} stands for the
-# id of the replica, so that all replicas can have the same file. The default paths, shown here, are those of `lockctl certs`.
+# id of the replica, so that all replicas can have the same file. The default paths are those of `lockctl certs`.
 # Without this section there is no TLS, which is only safe on a private network. See docs/running/certificates.md.
 #   certificate  The certificate of the replica. With `http: true` its common name must be replica-{id}. That name has no special
 #                rights as a client. The certificate needs the replica's hosts as alternative names. An extended key usage must have
 #                both serverAuth and clientAuth. Intermediate certificates follow it in the file.
-#   key          Its key, without a passphrase: RSA, RSA-PSS, EC, Ed25519 or Ed448. Connections use TLS 1.2 or newer, and
-#                clients cannot renegotiate it.
+#                Default: certs/replica-{id}.pem.
+#   key          The replica's key, without a passphrase: RSA, RSA-PSS, EC, Ed25519 or Ed448. Connections use TLS 1.2 or newer, and
+#                clients cannot renegotiate it. Default: certs/replica-{id}.key.
 #   authority    The certificate of the CA that signs for all replicas, and for clients if `http` is true. A replica accepts
-#                no other certificates.
+#                no other certificates. Default: certs/authority.pem.
 #   withdrawn    Revoked certificates, as `lockctl certs --revoke` writes them, or revocation lists (CRLs). A file
 #                that is named here must exist. Default: withdrawn.txt beside the CA's certificate, if it exists. The signature and
 #                dates of a CRL are not checked.
@@ -65,21 +67,21 @@ replicas:
 # Who may use the cell. docs/running/security.md shows how to set it up. Clients can authenticate with a token, or with a certificate
 # if `tls.http` is true. If neither is set up, a replica listens at 127.0.0.1 only, whatever `listen` says.
 #   mode       open: everybody who reaches a port may do everything, even without credentials. Only for a private network, or while you
-#              give each client its credentials. Default: callers without credentials are refused.
+#              give each client its credentials. Default: none, and callers without credentials are refused.
 #   operators  The principals that administer the cell: they change its members, move leadership, take backups, and release locks by force.
 #              Default: operator.
 #   tokens     A file with a line for each token: the principal and the hash of the token, as `lockctl token PRINCIPAL` prints it.
-#              Changes take effect within seconds, without a restart. A relative path starts at the directory of this file.
+#              Changes take effect within seconds, without a restart. A relative path starts at the directory of this file. Default: none.
 #   jwt        JSON Web Tokens of a login service. The claim `sub` is the principal, and `exp` must be there. A `kid` must be a
-#              string.
-#     keys     The public keys of the service: a JWKS file, or keys or certificates in PEM format.
+#              string. Default: none.
+#   jwt.keys   The public keys of the service: a JWKS file, or keys or certificates in PEM format.
 #              Changes take effect within seconds. The dates of certificates do not matter. Unless its `alg` names one algorithm, an
 #              RSA key of 2,048 bits or more allows RS256 to RS512 and PS256 to PS512. P-256, P-384 and P-521 allow ES256, ES384 and
 #              ES512, by the curve. Ed25519 and Ed448 allow EdDSA, also under the curve's name. Other keys, and keys for encryption,
-#              are ignored and logged.
-#     issuer   The claim `iss`.
-#     audience The claim `aud`, or one of several.
-#     leewayMs [0 to 3600000] How much the clocks of the service and the replica may differ. Default: 60000.
+#              are ignored and logged. Required.
+#   jwt.issuer    The value that the claim `iss` must have. Required.
+#   jwt.audience  The value that the claim `aud` must have or contain. Required.
+#   jwt.leewayMs  [0 to 3600000] How much the clocks of the service and the replica may differ. Default: 60000.
 #
 # security:
 #   mode: open
@@ -90,10 +92,12 @@ replicas:
 #     issuer: https://login.example
 #     audience: lockservice
 
+# The threads of a replica.
 vertx:
   # [1 to 64] Has no effect: consensus, HTTP and DNS share one event loop. A value above 1 gets a warning in the log.
   eventLoops: 1
 
+# The port of the HTTP API.
 http:
   # [1 to 1000000] Largest number of open connections. A reserve of further ones serves only health checks, operators, DELETE
   # requests and keep-alives. With HTTPS, as many again may be in their TLS handshake. Except for an operator, a connection from the
@@ -106,10 +110,11 @@ http:
   # https://dashboard.example:8443. Write '*' with the quotes for all origins. Default: none.
   allowedOrigins: []
   # Anonymous callers may use these host names, besides localhost, IP addresses and the hosts of the replicas. Add the name of
-  # your proxy, or write '*' with the quotes for all. Default: none on loopback; all with mode: open. The name host.docker.internal
+  # your proxy, or write '*' with the quotes for all. Default: none on loopback; all with `mode: open`. The name host.docker.internal
   # and its equivalents in Podman, minikube and Testcontainers need no entry. Health checks may use any name.
   allowedHosts: []
 
+# The DNS server of each replica that has a `dns` port. See docs/using/dns.md.
 dns:
   # [0 to 86400000] How long resolvers may cache an answer, also the answer that a name does not exist. Rounded down to whole
   # seconds.
@@ -124,16 +129,17 @@ dns:
   staleTtlMs: 0
 
 # The ports for programs written for ZooKeeper. docs/using/zookeeper-security.md shows how to secure them.
-#   plainPrincipal  The principal of everybody who connects without TLS. It cannot be an operator. Default: none, and such clients are
-#               anonymous. A cell with tokens or certificates refuses anonymous callers, unless it has `security.mode: open`.
-#   jaasFile    A JAAS file whose section `Server` has SASL passwords or names a Kerberos keytab, as for ZooKeeper. Changes take
-#               effect within seconds. A relative path starts at the directory of this file, and {id} stands for the id of the
-#               replica. Default: none, and SASL logins fail. Only the options user_NAME, keyTab and principal count. An unusable
-#               file stops the start, but a running replica keeps the former content, and connections keep their logins. A relative
-#               keyTab starts at the directory of the JAAS file. A replica never asks the KDC. It takes the default realm from
-#               /etc/krb5.conf or -Djava.security.krb5.conf, or else from its principal. `check --replica ID` tests the file.
 zookeeper:
+  # The principal of everybody who connects without TLS. It cannot be an operator. Default: none, and such clients are
+  # anonymous. A cell with tokens or certificates refuses anonymous callers, unless it has `security.mode: open`.
   # plainPrincipal: legacy
+  #
+  # A JAAS file whose section `Server` has SASL passwords or names a Kerberos keytab, as for ZooKeeper. Changes take
+  # effect within seconds. A relative path starts at the directory of this file, and {id} stands for the id of the
+  # replica. Default: none, and SASL logins fail. Only the options user_NAME, keyTab and principal count. An unusable
+  # file stops the start, but a running replica keeps the former content, and connections keep their logins. A relative
+  # keyTab starts at the directory of the JAAS file. A replica never asks the KDC. It takes the default realm from
+  # /etc/krb5.conf or -Djava.security.krb5.conf, or else from its principal. `check --replica ID` tests the file.
   # jaasFile: zookeeper.jaas
   #
   # false: TLS clients without a certificate get plainPrincipal too. A certificate that a client sends still counts.
@@ -144,22 +150,28 @@ zookeeper:
   # The logins to which no ACL of a znode applies, such as [sasl:admin, 'digest:super:HASH', 'x509:CN=admin,O=Example']. The ACLs
   # of the cell still apply to them.
   superusers: []
-  # With both, the Kerberos principal hbase/host1@EXAMPLE.COM of the default realm is sasl:hbase in the ACLs of znodes. A principal
+  # With both keys, the Kerberos principal hbase/host1@EXAMPLE.COM of the default realm is sasl:hbase in the ACLs of znodes. A principal
   # of another realm keeps its full name. ZooKeeper has the same keys.
   kerberos:
+    # true: the login leaves out the host, which is /host1 in hbase/host1@EXAMPLE.COM.
     removeHostFromPrincipal: false
+    # true: the login leaves out the realm, which is @EXAMPLE.COM in hbase/host1@EXAMPLE.COM.
     removeRealmFromPrincipal: false
-  # [1000 to 72000000] A client that asks for a shorter or longer session timeout gets these. With its usual tickTime of 2000,
-  # ZooKeeper has 4000 and 40000. An existing session keeps its timeout, even when it reconnects.
+  # [1000 to 72000000, at most maxSessionTimeoutMs] A client that asks for a shorter session timeout gets this one. With its usual
+  # tickTime of 2000, ZooKeeper has 4000. An existing session keeps its timeout, even when it reconnects.
   minSessionTimeoutMs: 1000
+  # [1000 to 72000000] A client that asks for a longer session timeout gets this one. With its usual tickTime, ZooKeeper has 40000.
+  # An existing session keeps its timeout.
   maxSessionTimeoutMs: 600000
 
+# The health checks that the cell runs for instances of services. See docs/using/health.md.
 checks:
   # The networks to which the cell may send the health checks of instances, such as [10.1.0.0/16, '2001:db8::/32']. Anyone who may
   # register an instance can make the replicas connect there, so leave out networks with other targets, such as 169.254.0.0/16.
   # Without a network, the cell refuses instances with a check. The cell that runs without this file allows 127.0.0.0/8 and ::1.
   allowedNetworks: []
 
+# The files that clients keep in the cell.
 files:
   # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell. A znode can always have 1 MiB.
   maxContentBytes: 262144
@@ -167,20 +179,21 @@ files:
   # containers are such files. With strict ACLs, one stays if its ACLs in the cell are not the inherited ones.
   emptyKeepMs: 30000
 
+# How the replicas elect a leader and agree on the log. For replicas that are far apart, see docs/running/sites.md.
 paxos:
   # [100 to 60000] The longest lease of the leader. If the leader fails, another replica takes over only after the lease has ended.
   # While the leader is heard regularly, its lease is usually less than half as long, so that an outage is short. After gaps
   # between its messages it is longer, so that the leader can stay if the network is slow or its machine is busy for a moment.
   leaseMs: 1000
   # [10 to 20000, at most a third of leaseMs] Interval between two heartbeats of the leader, which renew the lease.
-  # Without this line it is 150, or a third of leaseMs if that is less.
+  # Default: 150, or a third of leaseMs if that is less.
   heartbeatMs: 150
   # [0 to 20000] Followers learn from the leader's next message that a write is decided, and only then show it to reads and
   # watches. If the leader has nothing else to send, it sends a heartbeat for this, but not within this time after it last told
   # them of a decision. It then looks again after clock.tickMs. If this is heartbeatMs or more, there are no extra heartbeats.
   # The writes of ZooKeeper clients, and other transactions with a turn, are always announced at once.
   announceMs: 2
-  # [1 to 60000] Before a replica tries to become the leader, it waits for a random time up to this. So two replicas rarely try
+  # [1 to 60000] Before a replica tries to become the leader, it waits for a random time up to this long. So two replicas rarely try
   # at once.
   electionJitterMs: 150
   # [10 to 60000] A message that was not answered is sent again after this time. Use more than the round trip between replicas.
@@ -203,6 +216,7 @@ paxos:
   # [8388608 to 1073741824] Largest size of the commands that wait for a slot. Further commands are refused as overloaded.
   queuedBytes: 33554432
 
+# The clock and the timers of a replica.
 clock:
   # [0 to 20] How much the speeds of two machines' clocks may differ, in percent. The leader's lease is shortened by as much. 16
   # is enough for any two clocks that chrony corrects with its default maxslewrate.
@@ -211,26 +225,29 @@ clock:
   # late. A replica that has nothing to do wakes up only when something is due.
   tickMs: 10
 
+# How the cell recognises a write that a client sends again.
 idempotency:
   # [600000 to 86400000] The cell remembers the result of a request with an Idempotency-Key for at least this time.
   keepMs: 600000
 
+# The journal is a replica's write-ahead log.
 journal:
   # [16777216 to 1073741824] Size of each file of the journal. A file takes this much disk space from the start.
   segmentBytes: 67108864
 
+# A checkpoint is a file with the whole state of the cell. A replica writes one in the background after logBytes of commands,
+# or after logPercent of the size of the last checkpoint if that is more. It writes one sooner after `slots` slots, and of a
+# small state after 50,000 commands. It keeps two such checkpoints, and the journal since the older one. Between them it
+# writes early ones, also when it is idle or stops. After a restart it repeats only the commands after the newest.
+# Small values make restarts faster and save disk space. With large values it writes less.
 checkpoint:
-  # A checkpoint is a file with the whole state of the cell. A replica writes one in the background after logBytes of commands,
-  # or after logPercent of the size of the last checkpoint if that is more. It writes one sooner after `slots` slots, and of a
-  # small state after 50,000 commands. It keeps two such checkpoints, and the journal since the older one. Between them it
-  # writes early ones, also when it is idle or stops. After a restart it repeats only the commands after the newest.
-  # Small values make restarts faster and save disk space. With large values it writes less.
-  # [1048576 to 1099511627776]
+  # [1048576 to 1099511627776] Size of the commands after which a replica writes a checkpoint, unless logPercent allows more.
   logBytes: 67108864
-  # [0 to 10000] With 0, a large state is written so often that this takes much of the CPU time, but the journal stays small.
-  # Without this line it is 0 if the file has logBytes, else 200.
+  # [0 to 10000] The next checkpoint also waits until the commands have this percentage of the size of the last one.
+  # With 0, a large state is written so often that this takes much of the CPU time, but the journal stays small.
+  # Default: 200, but 0 if the file sets logBytes.
   logPercent: 200
-  # [100 to 1000000000000]
+  # [100 to 1000000000000] Number of log slots after which a replica writes a checkpoint, however small their commands are.
   slots: 1000000
   # [0 to 1000000000] A replica that lags fetches a fresh checkpoint from a follower if it lacks this many commands, and one more
   # for each KiB of the state. With 0 it fetches one only if the log of the others is gone, and writes none for them.
@@ -239,6 +256,7 @@ checkpoint:
   # you can get an earlier state back. They go sooner if the disk needs the room. With 0 they go at once.
   pastMs: 3600000
 
+# How the replicas check that they have the same state.
 digest:
   # [100 to 1000000000] The replicas compare their states each time the log has grown by this many slots. A replica whose
   # state has diverged from the majority's stops. A small value detects a divergence sooner, but each comparison
@@ -246,6 +264,7 @@ digest:
   # after its next start.
   everySlots: 10000
 
+# What a replica does when its disk fills up.
 disk:
   # [16777216 to 1099511627776] A disk counts as nearly full if its free space is less than this plus the size of the newest
   # checkpoint. Unless a majority of the replicas has enough space, the cell refuses requests that make its state larger: see
@@ -273,6 +292,7 @@ backup:
   # with the same name count too, and are deleted first.
   keep: 14
 
+# Limits on the requests that a replica has in progress.
 calls:
   # [1 to 1000000] Largest number of client requests that a replica handles at the same time, including those that wait for a
   # lock. Further requests are refused as overloaded. Keep-alives of sessions are counted separately, with the same limit.
@@ -290,12 +310,14 @@ calls:
   windowBytes: 262144
   # [100 to 1000000000] Keep-alives a second that the leader can always answer. It counts two per lease for each session, and at
   # least one every 20 s. The Java client sends about four per lease, so lower this if your machines cannot answer twice as many.
-  # Beyond this, new sessions may add a quarter of this load each second, while the leader is late for less than a quarter of its
+  #
+  # Beyond this rate, new sessions may add a quarter of this load each second, while the leader is late for less than a quarter of its
   # time. A reserve of another eighth admits operators, and authenticated principals with less than an eighth of all sessions. A
   # replica also refuses a new session on a channel if the request has waited half a second in the queue that it shares with
   # keep-alives.
   sureKeepAlives: 2000
 
+# The connections between replicas.
 bus:
   # [1048576 to 1073741824, at least paxos.pipelineSlots times paxos.batchBytes] Largest size of the messages that wait for the
   # connection to one other replica. Further messages are dropped, and sent again later. They take about three times as much
@@ -306,26 +328,25 @@ bus:
 # disks have limits of their own. A refusal has the status 429 and names the key. Deleting and releasing always works.
 # One principal gets at most eight ninths of a limit that all share, such as `nodes`, `watches`, calls.maxOpen or
 # http.maxConnections, and operators have an eighth more. See docs/running/quotas.md.
+#
 # Writes in flight count, but two races can exceed a quota. Requests that reach a free lock together can exceed `lockWaiters`. A
 # transaction and a concurrent write can both reuse the bytes that were freed in one file. Earlier versions of files are dropped
 # in rounds, with a pause of one second between them, and one more for every 10,000 versions.
 quotas:
-  # [1 to 2147483647] Number of files and directories.
+  # [1 to 2147483647] Number of files and directories in the cell.
   nodes: 10000000
   # [1 to 1099511627776] Length of the contents of all files.
   contentBytes: 68719476736
-  # The same for each directory in the root, such as /ls/local/app with everything below it. With an ACL for each, every team can
-  # have a directory and a share of its own. In the directory `services`, they apply to each service.
-  # [1 to 2147483647]
+  # [1 to 2147483647] Number of files and directories in each directory of the root, such as /ls/local/app with everything below it.
+  # With an ACL for each, every team can have a directory and a share of its own. In the directory `services`, it applies to each service.
   directoryNodes: 10000000
-  # [1 to 1099511627776]
+  # [1 to 1099511627776] Length of the contents of all files in each directory to which directoryNodes applies.
   directoryContentBytes: 68719476736
-  # The same for the files and directories that one principal has created, no matter who writes to them. What anonymous callers have
-  # created does not count, and neither does what a version without this quota has stored. Neither quota applies to operators
-  # or anonymous callers.
-  # [1 to 2147483647]
+  # [1 to 2147483647] Number of files and directories that one principal has created. What anonymous callers have created does not
+  # count, and neither does what a version without this quota has stored. It does not apply to operators or anonymous callers.
   principalNodes: 10000000
-  # [1 to 1099511627776]
+  # [1 to 1099511627776] Length of the contents of the files that one principal has created, no matter who writes to them. It has the
+  # same exceptions as principalNodes.
   principalContentBytes: 68719476736
   # [1 to 2147483647] Number of sessions of one principal. All anonymous callers together are one principal.
   principalSessions: 1000000
@@ -346,15 +367,18 @@ quotas:
 # Each replica writes one line of JSON for each change of members, leadership, ACLs or other callers' resources, for each
 # backup that a client downloads, and for refused callers: to <data directory>/audit/audit.0.log. Refusals, and floods of changes by
 # callers other than operators, have a series of files each beside it. The limits apply to each of the three series.
-# Those callers may fill the first half of a file of changes, and each of them a sixteenth. Up to ten refusals a second get a line,
+#
+# Callers other than operators may fill the first half of a file of changes, and each of them a sixteenth.
+# Up to ten refusals a second get a line,
 # and `refusalsLeftOut` in the next line counts the others.
+#
 # In a line, `proof` is the kind of credentials, and `node` the refused node, if known. A refused path is cut after 256 characters.
 # ACLs are in `read`, `write`, `change` and `recursive`, and the rule of a history in `versions` and `keepMs`. If an ACL file is
 # deleted with an expiring session, every replica logs the principal `the cell`.
 audit:
   # [1024 to 1073741824] When the file has this size, it becomes audit.1.log, and a new one begins.
   fileBytes: 16777216
-  # [1 to 1000] How many files to keep.
+  # [1 to 1000] How many files of each series to keep.
   files: 10
 
 # The log goes to standard error, one line for each event, with times in UTC and control characters escaped. To send it elsewhere,

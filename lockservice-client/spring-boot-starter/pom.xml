@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lockservice.spring.boot</module.name>
+    <fixtures.skip>false</fixtures.skip>
     <starter.package>io.lockservice.spring.boot</starter.package>
     <!-- What this Spring Boot chooses, instead of what the client's adapters are built with. -->
     <spring-integration.version>7.0.7</spring-integration.version>

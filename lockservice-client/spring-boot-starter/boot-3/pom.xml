@@ -150,6 +150,7 @@
                 <exclude>**/HealthTest.java</exclude>
                 <exclude>**/DocumentTest.java</exclude>
                 <exclude>**/PublicApiTest.java</exclude>
+                <exclude>**/StarterReferenceTest.java</exclude>
                 <!-- These take long. StopTest and InstanceStatusTest cover what depends on Spring's version in them. -->
                 <exclude>**/ElectionTest.java</exclude>
                 <exclude>**/RollingRestartTest.java</exclude>

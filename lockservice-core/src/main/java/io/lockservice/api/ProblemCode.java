@@ -23,27 +23,31 @@ public enum ProblemCode {
             Decided.BEFORE_LOG,
             "Authentication is required",
             "`detail` says what the cell accepts: a client certificate, or a token in the header Authorization. Its operators"
-                    + " issue both."),
+                    + " issue both. If the credentials ended while a write waited, `detail` says that it may have been done. Otherwise this"
+ + " attempt did nothing, but an earlier one may still be executed."),
     PERMISSION_DENIED(
             403,
             Decided.BY_STATE,
             "Permission denied",
-            "An ACL of the node does not list you. GET /v1/acls/<name> names its ACLs; the file /ls/<cell>/acl/<ACL> lists who"
+            "`detail` says which right is missing. Some requests are only for operators. If an ACL of a node does not list you:"
+ + " GET /v1/acls/<name> names its ACLs; the file /ls/<cell>/acl/<ACL> lists who"
                     + " is allowed, one principal per line."),
     NO_SUCH_NODE(
             404,
             Decided.BY_STATE,
             "There is no such node",
-            "Create it first. ?parents=true also creates missing parents."),
-    NOT_FOUND(404, Decided.BEFORE_LOG, "There is no such resource", "GET /openapi.yaml describes all resources."),
+            "`detail` names the missing node. If it is a lock, nobody holds it: by default, the node of a lock exists only while"
+ + " it is in use. If it is the parent of a new node, create it first. PUT of a file or a directory does that"
+ + " with ?parents=true."),
+    NOT_FOUND(404, Decided.BEFORE_LOG, "There is no such resource", "`detail` says what is missing: a route, a handle, a rule or a replica. GET /openapi.yaml describes all routes."),
     METHOD_NOT_ALLOWED(
             405, Decided.BY_REQUEST, "Method not allowed", "The Allow header lists what this resource can do."),
-    NOT_ACCEPTABLE(406, Decided.BY_REQUEST, "Not acceptable", "Accept application/json or leave the header out."),
+    NOT_ACCEPTABLE(406, Decided.BY_REQUEST, "Not acceptable", "`detail` names the media type of the reply. Accept that type, or leave the Accept header out."),
     UNSUPPORTED_MEDIA_TYPE(
             415,
             Decided.BY_REQUEST,
             "Unsupported media type",
-            "Send JSON as Content-Type: application/json, or leave the header out."),
+            "Send JSON as Content-Type: application/json, or leave the header out. Send no Content-Encoding."),
     LOCK_HELD(
             409,
             Decided.BY_STATE,
@@ -70,13 +74,13 @@ public enum ProblemCode {
             409,
             Decided.BY_STATE,
             "The directory is not empty",
-            "Delete its children first, or ask for ?recursive=true."),
-    NOT_A_FILE(409, Decided.BY_STATE, "Not a file", "The name is a directory: it has children but no content."),
+            "Delete its children first. DELETE /v1/nodes/<name> does that with ?recursive=true."),
+    NOT_A_FILE(409, Decided.BY_STATE, "Not a file", "The name is a directory: it has children but no content. List it, or name a file in it."),
     NOT_A_DIRECTORY(
             409,
             Decided.BY_STATE,
             "Not a directory",
-            "The name, or one above it, is a file: only locks can be below it."),
+            "The name, or one above it, is a file: only locks can be below it. Use another name."),
     CANNOT_ROLL_BACK(
             409,
             Decided.BEFORE_LOG,
@@ -101,7 +105,8 @@ public enum ProblemCode {
             409,
             Decided.BEFORE_LOG,
             "A replica runs an older version",
-            "`detail` names the replica. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."),
+            "`detail` names the replica. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."
+ + " If all are upgraded, run `lockctl upgrade finish`."),
     QUORUM_AT_RISK(
             409,
             Decided.BEFORE_LOG,
@@ -111,7 +116,9 @@ public enum ProblemCode {
             410,
             Decided.BY_STATE,
             "The session has ended",
-            "The session expired, was closed, or never existed, and it holds nothing any more. Open a new session."),
+            "The session expired, was closed, or never existed, and it holds nothing any more. To go on working, open a new session."
+ + " An earlier attempt of a write may have been executed: the idempotency keys of a session end with it, so read"
+ + " the state to find out."),
     COMPACTED(
             410,
             Decided.BEFORE_LOG,
@@ -139,12 +146,12 @@ public enum ProblemCode {
             "The sequencer is not valid",
             "`reason` says why. The client that sent it no longer holds the lock and must stop."),
     CONTENT_TOO_LARGE(
-            413, Decided.BEFORE_LOG, "The content is too large", "`limit` is the largest size allowed, in bytes."),
+            413, Decided.BEFORE_LOG, "The content is too large", "`limit` is the largest size allowed, in bytes. `detail` says whether to send less or to ask for less."),
     WRONG_CELL(
             421,
             Decided.BY_REQUEST,
             "The name is in another cell",
-            "Ask a replica of that cell, or use the alias 'local'."),
+            "Ask a replica of that cell, or begin the name with /ls/local, which stands for the cell that answers."),
     IDEMPOTENCY_MISMATCH(
             422,
             Decided.BY_REQUEST,
@@ -154,7 +161,7 @@ public enum ProblemCode {
             428,
             Decided.BY_REQUEST,
             "A session is required",
-            "Open one with POST /v1/sessions and name it in the header Lockservice-Session."),
+            "Name your session in the header Lockservice-Session. POST /v1/sessions opens one."),
     QUOTA_EXCEEDED(
             429,
             Decided.BEFORE_LOG,
@@ -182,7 +189,7 @@ public enum ProblemCode {
             Decided.BEFORE_LOG,
             "The replica's state is too old",
             "The state may be older than maxStaleMs. Ask another replica."),
-    INTERNAL(500, Decided.UNDECIDED, "Internal error of the replica", "The cause is in the log of the replica."),
+    INTERNAL(500, Decided.UNDECIDED, "Internal error of the replica", "The cause is in the log of the replica. A write may have been done: retry it with the same Idempotency-Key to find out."),
     URI_TOO_LONG(
             414,
             Decided.BY_REQUEST,
@@ -240,6 +247,11 @@ public enum ProblemCode {
      */
     public boolean isBeforeLog() {
         return decided == Decided.BEFORE_LOG;
+    }
+
+    /** Whether the outcome is open: even the attempt that got this problem may be executed. */
+    public boolean mayHaveRun() {
+        return decided == Decided.UNDECIDED;
     }
 
     /** A short title, the same for every problem of this code. */

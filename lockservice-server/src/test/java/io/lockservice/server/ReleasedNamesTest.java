@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 final class ReleasedNamesTest {
     private static final Path ROOT = Path.of("..");
-    private static final Pattern METRIC = Pattern.compile("(?m)^\\| `([a-z0-9_]+)` \\|");
+    private static final Pattern METRIC = Pattern.compile("(?m)^[-|] `([a-z0-9_.]+)` [(|]");
 
     /** The mark before the example of a key that has no default. */
     private static final Pattern COMMENTED_KEY =
@@ -57,7 +57,7 @@ final class ReleasedNamesTest {
     void metrics() throws IOException {
         expectKept(
                 ROOT,
-                "docs/running/metrics.md",
+                "docs/reference/metrics.md",
                 text -> METRIC.matcher(text).results().map(row -> row.group(1)).collect(Collectors.toSet()),
                 "lockservice_fault_tolerance");
     }
@@ -65,7 +65,9 @@ final class ReleasedNamesTest {
     /** {@code known} shows that {@code names} understands the file. */
     private static void expectKept(Path directory, String file, Names names, String known) throws IOException {
         try (FileSystem jar = FileSystems.newFileSystem(Release.newest().jar())) {
-            Set<String> lost = new TreeSet<>(names.in(Files.readString(jar.getPath(file))));
+            // Up to version 8, the list of metrics was in the guide.
+            Path released = jar.getPath(Files.exists(jar.getPath(file)) ? file : file.replace("/reference/", "/running/"));
+            Set<String> lost = new TreeSet<>(names.in(Files.readString(released)));
             assertTrue(lost.contains(known), known);
             lost.removeAll(names.in(Files.readString(directory.resolve(file))));
             assertEquals(Set.of(), lost, "released, and no longer in " + file);

@@ -2,12 +2,19 @@ package io.lockservice.spi;
 
 /** The settings of {@link io.lockservice.LockService.Builder}. */
 public enum Setting {
+    /** The URLs of some or all replicas, separated by commas. Default: the cell on this machine, at the ports 7301 to 7303. */
     URLS("lockservice.urls", "LOCKSERVICE_CELL"),
+    /** The id of the only cell to use. Default: the first cell that serves the client. */
     CELL_ID("lockservice.cell-id", "LOCKSERVICE_CELL_ID"),
+    /** The PEM file of the CA that signed the replicas' certificates. Default: the CAs that the runtime trusts. */
     AUTHORITY("lockservice.authority", "LOCKSERVICE_AUTHORITY"),
+    /** The PEM file with the client's own certificate. */
     CERTIFICATE("lockservice.certificate", "LOCKSERVICE_CERTIFICATE"),
+    /** The PEM file with the key of the client's certificate. */
     KEY("lockservice.key", "LOCKSERVICE_KEY"),
+    /** The token with which the client authenticates. */
     BEARER_TOKEN("lockservice.bearer-token", "LOCKSERVICE_BEARER_TOKEN"),
+    /** A file with the token. The client reads it again when it changes. */
     BEARER_TOKEN_FILE("lockservice.bearer-token-file", "LOCKSERVICE_BEARER_TOKEN_FILE"),
     DISCOVER_REPLICAS("lockservice.client.follow-leader", ""),
     NAME("", ""),

@@ -66,6 +66,7 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
@@ -86,6 +87,18 @@ import picocli.CommandLine.TypeConversionException;
 final class Lockctl {
     private static final int INTERRUPTED = 130;
     private static final String[] VERSION = {"--version"};
+
+    private static final String[] EXIT_STATUSES = {
+        ExitStatus.DONE + ":Done.",
+        ExitStatus.REFUSED + ":Refused, for example because a lock is held or a quota is used up. Or something failed on this machine.",
+        ExitStatus.USAGE + ":The command line is invalid.",
+        ExitStatus.UNREACHABLE + ":The cell is unreachable or has no leader, or a proxy or another cell answered instead. If a change may"
+            + " have been made, the message says `may have been executed`.",
+        "4:`acl check` has warnings, or a replica did not answer it.",
+        "126:The command of `lock` or `register` cannot be run.",
+        ExitStatus.COMMAND_NOT_FOUND + ":The command of `lock` or `register` does not exist.",
+        INTERRUPTED + ":Interrupted."
+    };
 
     /** The commands in the order of the help, without {@code completion}, which needs all others. */
     private static final List<String> COMMANDS = List.of(
@@ -154,7 +167,7 @@ final class Lockctl {
     private final Console console;
     private final Shell shell;
 
-    private Lockctl(Console console) {
+    Lockctl(Console console) {
         this.console = console;
         this.shell = new Shell(console, options);
     }
@@ -194,7 +207,7 @@ final class Lockctl {
      * Describes the command line to picocli. Describing all commands takes longer than most of them run, so the others are left
      * out if the arguments clearly name one.
      */
-    private CommandLine line(String... arguments) {
+    CommandLine line(String... arguments) {
         CommandLine line = new CommandLine(this);
         String named = Arguments.command(line.getCommandSpec(), COMMANDS, List.of(arguments));
         if (named != null) {
@@ -203,6 +216,8 @@ final class Lockctl {
             COMMANDS.forEach(each -> line.addSubcommand(command(each)));
             line.addSubcommand(new CompletionCommand(console));
         }
+        // Set here, because the commands would inherit the list from the annotation.
+        line.getCommandSpec().usageMessage().exitCodeListHeading("%nAll exit statuses:%n").exitCodeList(UsageMessageSpec.keyValuesMap(EXIT_STATUSES));
         offerStale(line, "");
         Failures failures = new Failures();
         return line.setCaseInsensitiveEnumValuesAllowed(true)

@@ -22,36 +22,10 @@ import java.util.function.ToLongFunction;
 
 /**
  * Micrometer metrics of one client. Bind them to your own registry; there is no global one. All names start with
- * {@code lockservice.client.}:
- *
- * <ul>
- *   <li>{@code sessions}: open sessions, by {@code state}: {@code safe}, {@code jeopardy};
- *   <li>{@code sessions.ended}: sessions that ended, by {@code reason}: {@code closed} by this program, {@code expired};
- *   <li>{@code sessions.lease.remaining}: seconds until the first open session is in jeopardy unless a keep-alive succeeds;
- *   <li>{@code keepalive}: duration of keep-alives, by {@code outcome}. If there are no events, the cell holds a keep-alive
- *       for about a quarter of the lease, at most 20 s;
- *   <li>{@code operations}: duration of operations, over all attempts, by {@code method}, {@code resource} (such as
- *       {@code locks}) and {@code outcome}: {@code done}, {@code refused}, {@code not-done}, {@code unknown},
- *       {@code cancelled};
- *   <li>{@code retries}: retries of operations, by {@code resource};
- *   <li>{@code cache.reads}: reads in sessions with a cache, by {@code result}: {@code hit}, {@code miss};
- *   <li>{@code cache.invalidations}, {@code cache.evictions}: cache entries dropped because the cell invalidated them, or
- *       because the cache was full;
- *   <li>{@code cache.entries}, {@code cache.size}: current cache entries, and their approximate size in bytes;
- *   <li>{@code registry.services}, {@code registry.instances}: services that are kept up to date, and their instances;
- *   <li>{@code registry.age}: seconds since the cell confirmed the oldest cached service; more than half a minute means
- *       that the cell is unreachable;
- *   <li>{@code registry.registrations}: instances that this program wants to have registered, by {@code state}:
- *       {@code registered}, {@code missing};
- *   <li>{@code locks.held}: locks held now;
- *   <li>{@code locks.hold}: how long locks were held, by {@code end}: {@code released}, {@code lost}.
- * </ul>
+ * {@code lockservice.client.}, and {@code docs/reference/metrics.md} lists them.
  *
  * <p>If bound to several registries, each has all metrics. Bind them before you use the client, because earlier events
  * are not counted.
- *
- * <p>Alert if {@code sessions.lease.remaining} stays below a third of the lease, if {@code registry.age} is above 30 s, or if a
- * registration is {@code missing}. No tag contains the name of a lock, and ShedLock's locks count only as operations.
  */
 public final class ClientMetrics implements MeterBinder {
     private static final String PREFIX = "lockservice.client.";
@@ -90,13 +64,13 @@ public final class ClientMetrics implements MeterBinder {
             for (Session.State state : new Session.State[] {Session.State.SAFE, Session.State.JEOPARDY}) {
                 Gauge.builder(PREFIX + "sessions", client, from -> count(from, state))
                         .tags(tags.and("state", label(state)))
-                        .description("Open sessions by state")
+                        .description("Open sessions: `safe` or in `jeopardy`")
                         .register(registry);
             }
             Gauge.builder(PREFIX + "sessions.lease.remaining", client, Meters::leastRemainingSeconds)
                     .tags(tags)
                     .baseUnit("seconds")
-                    .description("Time until the first session is in jeopardy unless a keep-alive succeeds")
+                    .description("Seconds until the first session is in jeopardy unless a keep-alive succeeds")
                     .register(registry);
             Gauge.builder(PREFIX + "locks.held", held, AtomicInteger::get)
                     .tags(tags)
@@ -111,19 +85,19 @@ public final class ClientMetrics implements MeterBinder {
                     .description("Services that are kept up to date")
                     .register(registry);
             registry("registry.instances", of, ClientRegistries::instances)
-                    .description("Instances of these services")
+                    .description("Instances of the services that are kept up to date")
                     .register(registry);
             registry("registry.age", of, from -> from.oldestMs() / 1e3)
                     .baseUnit("seconds")
-                    .description("Time since the cell confirmed the oldest cached service")
+                    .description("Seconds since the cell confirmed the oldest cached service. Above 30, the cell is unreachable")
                     .register(registry);
             registry("registry.registrations", of, ClientRegistries::registered)
                     .tags(tags.and("state", "registered"))
-                    .description("Instances of this program, by state")
+                    .description("Instances that this program wants to have registered: `registered` or `missing`")
                     .register(registry);
             registry("registry.registrations", of, from -> Math.max(0, from.wanted() - from.registered()))
                     .tags(tags.and("state", "missing"))
-                    .description("Instances of this program, by state")
+                    .description("Instances that this program wants to have registered: `registered` or `missing`")
                     .register(registry);
         }
 
@@ -133,10 +107,11 @@ public final class ClientMetrics implements MeterBinder {
         }
 
         private void registerCache(ClientCaches caches) {
-            cacheCount(caches, "cache.reads", Tags.of("result", "hit"), CacheStats::hits);
-            cacheCount(caches, "cache.reads", Tags.of("result", "miss"), CacheStats::misses);
-            cacheCount(caches, "cache.invalidations", Tags.empty(), CacheStats::invalidations);
-            cacheCount(caches, "cache.evictions", Tags.empty(), CacheStats::evictions);
+            String reads = "Reads in sessions with a cache: `hit` or `miss`";
+cacheCount(caches, "cache.reads", reads, Tags.of("result", "hit"), CacheStats::hits);
+cacheCount(caches, "cache.reads", reads, Tags.of("result", "miss"), CacheStats::misses);
+cacheCount(caches, "cache.invalidations", "Cache entries dropped because the cell invalidated them", Tags.empty(), CacheStats::invalidations);
+cacheCount(caches, "cache.evictions", "Cache entries dropped because the cache was full", Tags.empty(), CacheStats::evictions);
             Gauge.builder(PREFIX + "cache.entries", caches, from -> from.stats().entries())
                     .tags(tags)
                     .description("Entries in the caches of all sessions")
@@ -144,32 +119,32 @@ public final class ClientMetrics implements MeterBinder {
             Gauge.builder(PREFIX + "cache.size", caches, from -> from.stats().bytes())
                     .tags(tags)
                     .baseUnit("bytes")
-                    .description("Approximate heap use of the caches")
+                    .description("Approximate heap use of the caches, in bytes")
                     .register(registry);
         }
 
-        private void cacheCount(ClientCaches caches, String name, Tags more, ToLongFunction<CacheStats> count) {
+        private void cacheCount(ClientCaches caches, String name, String description, Tags more, ToLongFunction<CacheStats> count) {
             FunctionCounter.builder(PREFIX + name, caches, from -> count.applyAsLong(from.stats()))
                     .tags(tags.and(more))
-                    .description("Reads, invalidations or evictions of the caches")
+                    .description(description)
                     .register(registry);
         }
 
         @Override
         public void sessionEnded(boolean closedHere) {
-            count("sessions.ended", "Sessions that ended", Tags.of("reason", closedHere ? "closed" : "expired"), 1);
+            count("sessions.ended", "Sessions that ended: `closed` by this program, or `expired`", Tags.of("reason", closedHere ? "closed" : "expired"), 1);
         }
 
         @Override
         public void keepAlive(Outcome outcome, long nanos) {
-            time("keepalive", "Keep-alives, from sending to the answer", Tags.of("outcome", label(outcome)), nanos);
+            time("keepalive", "Duration of keep-alives. Without events, the cell holds each for about a quarter of the lease, at most 20 s", Tags.of("outcome", label(outcome)), nanos);
         }
 
         @Override
         public void operation(String method, String path, Outcome outcome, int retries, long nanos) {
             String resource = resource(path);
             Tags kind = Tags.of("method", method, "resource", resource, "outcome", label(outcome));
-            time("operations", "Operations, over all attempts", kind, nanos);
+            time("operations", "Duration of operations over all attempts. The outcome is `done`, `refused`, `not-done`, `unknown` or `cancelled`", kind, nanos);
             count("retries", "Retries of operations", Tags.of("resource", resource), retries);
         }
 
@@ -182,7 +157,7 @@ public final class ClientMetrics implements MeterBinder {
         public void lockEnded(String name, long nanos, boolean lost) {
             // A lock acquired before the metrics were bound was never added.
             held.updateAndGet(now -> Math.max(0, now - 1));
-            time("locks.hold", "How long locks were held", Tags.of("end", lost ? "lost" : "released"), nanos);
+            time("locks.hold", "How long locks were held until they were `released` or `lost`", Tags.of("end", lost ? "lost" : "released"), nanos);
         }
 
         private void time(String name, String description, Tags more, long nanos) {

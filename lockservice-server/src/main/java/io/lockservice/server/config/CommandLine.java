@@ -202,7 +202,7 @@ public final class CommandLine {
                 "Restores data that a replica has set aside, and sets aside its current data instead. Stop the"
                         + " replica first. Exit status: 0 done, 1 refused, 2 usage.",
                 option("--data", "DIR", Path.class, "the replica's data directory"),
-                option("--from", "NAME", String.class, "which of the set-aside-N in it"));
+                option("--from", "NAME", String.class, "the subdirectory to put back, such as set-aside-1"));
     }
 
     private static CommandSpec verifySpec() {
@@ -228,7 +228,7 @@ public final class CommandLine {
     private static OptionSpec help() {
         return OptionSpec.builder("--help")
                 .usageHelp(true)
-                .description("shows this")
+                .description("shows this help")
                 .build();
     }
 
@@ -269,12 +269,14 @@ public final class CommandLine {
         return new Invocation.OneReplica(cell, replica, joins, data);
     }
 
-    private static CommandSpec spec() {
+    /** Describes all commands and options, for the parser and for the reference. */
+    static CommandSpec spec() {
         CommandSpec spec = command(
                 "lockservice-server",
-                "A lock and name service. Without --config: a whole cell of three replicas in this process.",
+                "A lock and name service. With --config, --replica and --data, it runs one replica. Without --config, it runs a whole"
+ + " cell of three replicas in this process.",
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
-                option("--replica", "ID", Integer.class, "which replica of the file this is"),
+                option("--replica", "ID", Integer.class, "the id of this replica in that file"),
                 option("--data", "DIR", Path.class, "where the data is kept; ./data without --config"),
                 option(
                         "--zookeeper",

@@ -26,7 +26,7 @@ final class AnswerMeters {
 
     private static Timer timer(MeterRegistry meters, String kind) {
         return Timer.builder("lockservice.answers")
-                .description("Answers of the cell to clients that asked for no wait, and the time they took")
+                .description("Time that the cell takes to answer, without the requests that ask to wait")
                 .tag("kind", kind)
                 .serviceLevelObjectives(MeterRegistrar.steps())
                 .register(meters);

@@ -12,12 +12,12 @@ public final class CheckMeters {
         register.gauge(
                 "lockservice.checks.skipped.instances",
                 "instances",
-                "Instances whose check no replica can run, so that their status may be out of date",
+                "Instances in the whole cell whose check no replica can run, so that their status may be out of date",
                 () -> unchecked.getAsInt());
         register.gauge(
                 "lockservice.checks.late",
                 MeterRegistrar.SECONDS,
-                "How long the oldest check that is due has waited for its start",
+                "How long the oldest check that is due has waited to start at this replica",
                 () -> MeterRegistrar.seconds(lateNanos.getAsLong()));
     }
 

@@ -36,7 +36,7 @@ final class PeerMeters {
         this.self = self;
         this.strangers = MultiGauge.builder("lockservice.bus.stranger.heard")
                 .baseUnit(MeterRegistrar.BOOLEAN)
-                .description("1 for each replica of another cell that has sent to this one in the last two minutes")
+                .description("1 for each replica of another cell that has sent to this one in the last two minutes; at most 16")
                 .register(register.meters());
     }
 
@@ -78,12 +78,12 @@ final class PeerMeters {
                 ofPeer.gauge(
                         "lockservice.peer.reachable",
                         MeterRegistrar.BOOLEAN,
-                        "1 if the leader has heard from the peer lately; only the leader knows",
+                        "1 if the leader has heard from the peer lately. NaN at followers",
                         () -> ofLeader(peer, each -> MeterRegistrar.number(each.reachable()))),
                 ofPeer.gauge(
                         "lockservice.peer.lag",
                         "slots",
-                        "Number of slots that the peer lags behind, as it last reported; only the leader knows",
+                        "Number of slots that the peer lags behind, as it last reported. Above 1,000 it cannot lead. NaN at followers",
                         () -> ofLeader(peer, each -> each.lagSlots() < 0 ? Double.NaN : each.lagSlots())),
                 ofPeer.gauge(
                         "lockservice.bus.peer.connected",
@@ -93,12 +93,12 @@ final class PeerMeters {
                 ofPeer.gauge(
                         "lockservice.bus.peer.silence",
                         MeterRegistrar.SECONDS,
-                        "Time since the last message from the peer; NaN if there was none",
+                        "Time since the last message from the peer; NaN if there was none. Followers need not hear each other",
                         () -> ofBus(peer, each -> each.heardMs() < 0 ? Double.NaN : each.heardMs() / MS_PER_SECOND)),
                 ofPeer.gauge(
                         "lockservice.bus.peer.pending",
                         BaseUnits.BYTES,
-                        "Bytes that wait for the connection to the peer",
+                        "Bytes that wait for the connection to the peer, up to bus.windowBytes",
                         () -> ofBus(peer, PeerStatus::pendingBytes)),
                 ofPeer.counter(
                         "lockservice.bus.peer.sent",
@@ -113,17 +113,17 @@ final class PeerMeters {
                 ofPeer.counter(
                         "lockservice.bus.peer.dropped",
                         "messages",
-                        "Messages for the peer that were dropped because its window was full or it was unreachable",
+                        "Messages dropped because the peer was slow or unreachable. They are sent again later",
                         () -> countedByBus(peer, PeerStatus::droppedMessages)),
                 ofPeer.counter(
                         "lockservice.bus.peer.failed",
                         "envelopes",
-                        "Envelopes for the peer that could not be written to its connection",
+                        "Failed writes to the connection to the peer",
                         () -> countedByBus(peer, PeerStatus::failedEnvelopes)),
                 ofPeer.counter(
                         "lockservice.bus.peer.stale",
                         "envelopes",
-                        "Envelopes dropped because an older process of the peer sent them",
+                        "Batches of messages from an older process of the peer. Keeps growing if two processes run as one replica",
                         () -> countedByBus(peer, PeerStatus::staleEnvelopes)));
     }
 

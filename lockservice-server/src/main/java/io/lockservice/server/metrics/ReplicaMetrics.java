@@ -74,27 +74,28 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         register.counter(
                 "lockservice.bus.damaged",
                 "messages",
-                "Envelopes and messages dropped because they could not be read",
+                "Messages, or batches of them, dropped because they could not be read",
                 () -> sources.bus().get().damaged());
         register.counter(
                 "lockservice.bus.strangers",
                 "envelopes",
-                "Envelopes dropped because their sender is not a member of this cell",
+                "Batches of messages from another cell or a non-member, or with another replica's certificate. Look for a wrong"
+ + " address, or a removed replica that still runs",
                 () -> sources.bus().get().fromNonMembers());
         register.gauge(
                 "lockservice.certificate.start",
                 "seconds",
-                "Since when the certificate of this replica is valid, in seconds since 1970",
+                "Unix time when the certificate in lockservice_certificate_end_seconds became valid; NaN without TLS",
                 () -> seconds(sources.certificateStart().get()));
         register.gauge(
                 "lockservice.certificate.end",
                 "seconds",
-                "When the certificate of this replica expires, in seconds since 1970",
+                "Unix time when the first certificate in this replica's chain expires; NaN without TLS",
                 () -> seconds(sources.certificateEnd().get()));
         register.gauge(
                 "lockservice.time",
                 "seconds",
-                "The time of day on this replica, in seconds since 1970",
+                "The clock of this replica, as Unix time",
                 () -> sources.clock().millis() / MS_PER_SECOND);
         quotas = Arrays.stream(Setting.values())
                 .map(Setting::key)
@@ -108,7 +109,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         register.counter(
                 "lockservice.http.channel.refused",
                 "messages",
-                "Invalid messages of clients, or messages beyond the window. Each closes its channel",
+                "Channels closed because a client sent an invalid message, or more than its window",
                 refusedMessages::sum);
         dns = new DnsMeters(register);
         checks = new CheckMeters(register);
@@ -126,7 +127,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
 
     private static Counter quota(MeterRegistrar register, String key) {
         return register.tagged("quota", key)
-                .counter("lockservice.quota.refusals", "requests", "Requests refused because a quota was used up");
+                .counter("lockservice.quota.refusals", "requests", "Requests refused because a quota was used up. The label is its key, such as quotas.nodes");
     }
 
     private void addProcess() {

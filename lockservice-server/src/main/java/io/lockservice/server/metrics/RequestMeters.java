@@ -22,7 +22,7 @@ final class RequestMeters {
         for (int kind = 0; kind < KINDS.size(); kind++) {
             for (int status = 0; status < STATUSES.size(); status++) {
                 timers[kind][status] = Timer.builder("lockservice.http.requests")
-                        .description("Requests and their duration, including a wait that the client asked for")
+                        .description("Number and duration of all requests, including waits. The status is `none` if the client disconnected")
                         .tags("kind", KINDS.get(kind), "status", STATUSES.get(status))
                         .register(meters);
             }

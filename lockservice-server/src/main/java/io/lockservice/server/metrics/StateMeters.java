@@ -17,13 +17,13 @@ final class StateMeters {
         register.gauge(
                 "lockservice.fault.tolerance",
                 "voters",
-                "Any this many voters may stop, the leader included, and the cell still writes; only the leader knows",
+                "How many voters may stop, whichever they are, while the cell still writes. NaN at followers",
                 () -> tolerance(cell.get()));
         register.gauge("lockservice.cell.voters", "voters", "Replicas with a vote", () -> voters(cell.get()));
         register.gauge(
                 "lockservice.replica.leader",
                 MeterRegistrar.BOOLEAN,
-                "1 if this replica leads",
+                "1 if this replica leads. A replaced leader briefly shows 1 too",
                 () -> MeterRegistrar.number(isLeader(replica.get())));
         register.gauge(
                 "lockservice.replica.ready",
@@ -83,7 +83,7 @@ final class StateMeters {
         register.gauge(
                 "lockservice.history.heap",
                 "bytes",
-                "Approximate heap usage of the earlier versions",
+                "Approximate heap usage of the earlier versions of files and directories",
                 () -> replica.get().heap().historyBytes());
         register.gauge(
                 "lockservice.nodes",
@@ -98,12 +98,12 @@ final class StateMeters {
         register.gauge(
                 "lockservice.lock.oldest.held",
                 MeterRegistrar.SECONDS,
-                "For how long the oldest lock has been held",
+                "Age of the oldest hold, counted at most from this replica's start. An election's lock grows old, so do not alert on this",
                 () -> replica.get().locks().oldestMs() / MS_PER_SECOND);
         register.gauge(
                 "lockservice.lock.oldest.blocking",
                 MeterRegistrar.SECONDS,
-                "The same among the locks that have refused or queued a new request in the last ten minutes",
+                "Age of the oldest hold among the locks that have refused or queued a new request in the last ten minutes",
                 () -> replica.get().locks().blockingMs() / MS_PER_SECOND);
         register.gauge(
                 "lockservice.lock.longest.queue",
@@ -113,17 +113,17 @@ final class StateMeters {
         register.gauge(
                 "lockservice.copies",
                 "copies",
-                "Cache entries that clients may hold, as this leader knows them",
+                "Cache entries that clients may hold. Only the leader counts them",
                 () -> replica.get().duties().cacheEntries());
         register.gauge(
                 "lockservice.writes.waiting",
                 "writes",
-                "Writes that wait until clients have invalidated cache entries",
+                "Writes that wait until clients have invalidated cache entries. Only the leader counts them",
                 () -> replica.get().duties().waitingWrites());
         register.gauge(
                 "lockservice.leases.stretched",
                 MeterRegistrar.BOOLEAN,
-                "1 if leases may be longer than their sessions asked for, because a leader was overloaded",
+                "1 if leases may be longer than their sessions asked for, because a leader of version 1 was overloaded",
                 () -> MeterRegistrar.number(replica.get().duties().leasesStretched()));
     }
 

@@ -15,7 +15,7 @@ final class StorageMeters {
     /** The durations of appends, for the journal to report. */
     static Timer appends(MeterRegistry meters) {
         return Timer.builder("lockservice.journal.append")
-                .description("Batches written to the journal, each with at least one sync, and the time it took")
+                .description("Time to write a batch to the journal and sync it")
                 .serviceLevelObjectives(MeterRegistrar.steps())
                 .register(meters);
     }
@@ -67,7 +67,7 @@ final class StorageMeters {
         register.counter(
                 "lockservice.checkpoint.fetched",
                 "checkpoints",
-                "Checkpoints that were fetched from a peer because the log no longer went back so far",
+                "Checkpoints that were fetched from a peer to catch up",
                 () -> checkpoints.get().fetched());
     }
 
@@ -80,12 +80,12 @@ final class StorageMeters {
         register.gauge(
                 "lockservice.backup.last.success",
                 MeterRegistrar.SECONDS,
-                "When the newest scheduled backup that this replica knows was taken, in seconds since 1970; 0 if it knows none",
+                "Unix time of the newest scheduled backup that this replica has seen as leader, or 0. Take the maximum over the cell",
                 () -> backups.get().lastSuccessUnixMs() / 1e3);
         register.gauge(
                 "lockservice.backup.failures",
                 "attempts",
-                "Failed attempts of this replica since that backup",
+                "Failed attempts of this replica since the last scheduled backup that succeeded",
                 () -> backups.get().failures());
     }
 }

@@ -243,37 +243,6 @@ class ConfigFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "vertx",
-                "http",
-                "dns",
-                "files",
-                "paxos",
-                "clock",
-                "idempotency",
-                "journal",
-                "checkpoint",
-                "digest",
-                "backup",
-                "calls",
-                "bus",
-                "zookeeper",
-                "tls"
-            })
-    void theDocumentedFileHasEveryKeyOfTheSection(String section) throws IOException {
-        String documented = Files.readString(DOCUMENTED);
-        String wrong =
-                section.isEmpty() ? MINIMAL + "nonsense: 1" : MINIMAL + section + ": {nonsense: 1" + pems() + "}";
-        String message = problem(wrong);
-        String known = message.substring(message.indexOf("known here: ") + "known here: ".length());
-        for (String key : known.split(", ", -1)) {
-            assertTrue(documented.contains(key + ":"), "config/cell.yaml does not describe " + section + "." + key);
-        }
-    }
-
-    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

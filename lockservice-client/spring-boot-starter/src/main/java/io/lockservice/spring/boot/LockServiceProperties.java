@@ -15,20 +15,20 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.core.env.Environment;
 
 /**
- * The properties of the starter. Their descriptions are what editors show.
+ * The properties of the starter. Their descriptions are what editors and {@code docs/reference/starter.md} show.
  *
- * @param enabled whether there is a client, and everything that needs one
+ * @param enabled whether the starter creates a client, and the beans that need one
  * @param urls addresses of the cell's replicas, such as http://host:7301. Some of them are enough
- * @param cellId id of the only cell to use, in quotes in YAML. Default: the first cell that serves the client
+ * @param cellId id of the only cell to use. In YAML, put it in quotes. Default: the first cell that serves the client
  * @param failFast whether the application fails to start if the cell does not answer
- * @param instanceId name of this instance of the application, which others do not have and which stays the same after a
+ * @param instanceId name of this instance of the application. It must be unique, and stay the same after a
  *     restart. Default: the host's name, with the port if server.port is set
  * @param authority file with the certificate of the CA that signed the replicas' certificates. Default: the CAs that
  *     the JVM trusts
  * @param certificate file with the client's own certificate
  * @param key file with the key of the client's certificate
  * @param verifyHostName whether the certificate of a replica must be valid for the host in its address
- * @param bearerToken token that says who the client is
+ * @param bearerToken token with which the client authenticates
  * @param bearerTokenFile file with the token, which is read again when it changes
  * @param directory directory of the application's locks in the cell. Default: /ls/local/ and the application's name
  * @param client how the client calls the cell
@@ -70,7 +70,7 @@ record LockServiceProperties(
      * How the client calls the cell.
      *
      * @param operationTimeout the deadline of a call over all attempts. Time to wait for a lock is added to it
-     * @param attemptTimeout how long one replica has at most before another is asked as well
+     * @param attemptTimeout how long the client waits at most for one replica before it also asks another
      * @param maxBackoff the longest pause between two attempts
      * @param connectTimeout how long opening a connection may take
      * @param maxConnections maximum number of HTTP connections to one replica, without a channel
@@ -94,7 +94,7 @@ record LockServiceProperties(
      * The settings that are imported from the cell.
      *
      * @param name name of the application's own settings files, without profile and extension. Default: the application's name
-     * @param watch whether a running application takes over changes of its settings files
+     * @param watch whether a running application applies changes of its settings files
      */
     record Config(
             @Nullable String name, @DefaultValue("true") boolean watch) {}
@@ -104,7 +104,7 @@ record LockServiceProperties(
      *
      * @param lease how long the locks and registrations of a dead application last
      * @param grace how long the client keeps trying to renew a session after its lease ran out
-     * @param metadata shown to operators together with the session
+     * @param metadata keys and values that operators see with the session
      */
     record Session(
             @DefaultValue("12s") Duration lease,
@@ -128,8 +128,8 @@ record LockServiceProperties(
     /**
      * The leader elections.
      *
-     * @param role one more role, whose beans need no qualifier
-     * @param roles what the application's instances elect leaders for. Default: no election
+     * @param role a role to elect a leader for, besides those in lockservice.leader.roles. Its beans can be injected without a qualifier
+     * @param roles the roles for each of which the application's instances elect a leader. Default: no election
      */
     record Leader(@Nullable String role, @DefaultValue List<String> roles) {
         /** For conditions, which come before the beans. */
@@ -178,8 +178,8 @@ record LockServiceProperties(
      * @param address IP address or host name at which others reach the application. Default: server.address, or else the
      *     first address of this machine that is not a loopback address
      * @param port port at which others reach the application. Default: the one on which its web server listens
-     * @param tags tags of the instance
-     * @param metadata metadata of the instance
+     * @param tags tags by which callers can select the instance
+     * @param metadata keys and values that callers get with the instance
      * @param weight the instance's share of the requests relative to other instances
      * @param drainTime how long a stopping application keeps serving after it has reported that it is draining
      * @param readiness how the status follows the health group readiness

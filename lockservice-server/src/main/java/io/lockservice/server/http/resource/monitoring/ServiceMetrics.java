@@ -12,6 +12,9 @@ public final class ServiceMetrics {
 
     public static final String NAME = "lockservice_service_instances";
 
+    /** The lines that describe the metric to Prometheus. */
+    public static final String HEADER = "# HELP " + NAME + " Registered instances, by `service` and by `status`: up, down or draining\n# TYPE " + NAME + " gauge\n";
+
     /** The rest of a line: its other labels, and the number. */
     private static final int LINE_BYTES = 40;
 
@@ -40,7 +43,7 @@ public final class ServiceMetrics {
 
     /** Adds the services in the text format of Prometheus. Any thread. */
     void write(Map<Name, Listing> services, Buffer text) {
-        text.appendString("# HELP " + NAME + " Instances of a service, by status\n# TYPE " + NAME + " gauge\n");
+        text.appendString(HEADER);
         services.forEach((name, listing) -> {
             for (Status status : Status.values()) {
                 text.appendString(NAME + "{" + commonLabels + ",service=" + quoted(name.leaf()) + ",status="

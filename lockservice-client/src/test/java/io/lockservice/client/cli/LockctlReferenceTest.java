@@ -1,0 +1,34 @@
+package io.lockservice.client.cli;
+
+import io.lockservice.client.cli.shell.Console;
+import io.lockservice.reference.CommandReference;
+import io.lockservice.reference.ReferencePage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Generates {@code docs/reference/lockctl.md} from the help texts of the commands. */
+class LockctlReferenceTest {
+    private static final ReferencePage PAGE = new ReferencePage("lockctl.md");
+
+    @Test
+    void thePageIsCurrent() throws IOException {
+        Console console = new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), false);
+        CommandSpec lockctl = new Lockctl(console).line().getCommandSpec();
+        StringBuilder index = new StringBuilder("| command | what it does |\n| --- | --- |\n");
+        StringBuilder sections = new StringBuilder();
+        CommandReference.subcommands(lockctl).forEach(command -> {
+            String summary = command.usageMessage().description()[0].split("\\. ", 2)[0];
+            index.append("| [`" + command.name() + "`](#lockctl-" + command.name() + ") | " + ReferencePage.sentence(summary) + " |\n");
+            sections.append(CommandReference.sections(command, "##"));
+        });
+        StringBuilder statuses = new StringBuilder("| status | meaning |\n| --- | --- |\n");
+        lockctl.usageMessage().exitCodeList().forEach((status, meaning) -> statuses.append("| " + status + " | " + meaning + " |\n"));
+        PAGE.expect("index", index);
+        PAGE.expect("options", CommandReference.arguments(lockctl));
+        PAGE.expect("exit statuses", statuses);
+        PAGE.expect("commands", sections);
+    }
+}

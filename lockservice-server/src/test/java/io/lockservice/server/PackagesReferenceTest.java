@@ -1,0 +1,101 @@
+package io.lockservice.server;
+
+import static io.lockservice.reference.ReferencePage.ROOT;
+import static io.lockservice.reference.ReferencePage.findAll;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.reference.ReferencePage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Generates {@code docs/reference/packages.md} from each {@code package-info.java}, and checks its layers against the imports. */
+final class PackagesReferenceTest {
+    /** {@code packages} is a regular expression for the first word after the module's root package. The root itself has an empty one. */
+    private record Layer(String title, String packages) {}
+
+    @Test
+    void core() throws IOException {
+        expect("lockservice-core", "io.lockservice",
+                new Layer("The replica", "replica"),
+                new Layer("Duties around the state", "leader|gateway|checkpoint"),
+                new Layer("The state machine", "cell"),
+                new Layer("Consensus", "paxos|bootstrap|transfer|digest|log"),
+                new Layer("Requests and replies", "api|request|share|tolerance"),
+                new Layer("Basics of the core", "check|credentials|settings|text|wire"));
+    }
+
+    @Test
+    void server() throws IOException {
+        expect("lockservice-server", "io.lockservice.server",
+                new Layer("The program", "|metrics"),
+                new Layer("Ports", "http|zookeeper|dns|bus"),
+                new Layer("Services behind the ports", "admission|security|registry|checks"),
+                new Layer("The disk", "backup|recovery|storage"),
+                new Layer("The driver of the core", "driver"),
+                new Layer("Basics of the server", "config|logging|networks|sockets|tls"));
+    }
+
+    @Test
+    void client() throws IOException {
+        expect("lockservice-client", "io.lockservice.client",
+                new Layer("The command line", "cli"),
+                new Layer("Adapters and test support", "shedlock|metrics|fencing|spring|springcloud|stork|grpc|vertx|testkit|certs"),
+                new Layer("The implementation of LockService", "service"),
+                new Layer("Recipes", "election|coordination|registry|threadlock|shard"),
+                new Layer("Locks and files", "lock|node|txn|watch|history"),
+                new Layer("Client and sessions", "|engine|calls|time|internal"),
+                new Layer("Transport and basics", "transport|protocol|credentials|observe|json|internal\\.log"));
+    }
+
+    @Test
+    void modulesWithoutLayers() throws IOException {
+        Layer all = new Layer("", ".*");
+        expect("lockservice-client/api", "io.lockservice", all);
+        expect("lockservice-client/spring-boot-starter", "io.lockservice.spring.boot", all);
+        expect("lockservice-client/testkit", "io.lockservice.testkit", all);
+        expect("lockservice-server/zookeeper/copy", "io.lockservice.zookeeper.copy", all);
+        expect("lockservice-server/comparison", "io.lockservice.comparison", all);
+        expect("lockservice-core/benchmarks", "io.lockservice.benchmarks", all);
+    }
+
+    /** The layers are given from the top down. */
+    private static void expect(String module, String root, Layer... layers) throws IOException {
+        Map<Integer, Map<String, String>> itemsByLayer = new TreeMap<>();
+        for (Path file : ReferencePage.sources(module)) {
+            String source = Files.readString(file);
+            String name = findAll("(?m)^package " + root + "\\.?(.*);", source).get(0);
+            int layer = layerOf(name, layers);
+            for (String used : findAll("import (?:static )?" + root + "\\.([a-z0-9.]*)[A-Z]", source)) {
+                assertTrue(layerOf(used, layers) >= layer, () -> ROOT.relativize(file) + " imports from a higher layer: " + used);
+            }
+            if (file.endsWith("package-info.java")) {
+                itemsByLayer.computeIfAbsent(layer, first -> new TreeMap<>())
+                        .put(name, ReferencePage.item(name.isEmpty() ? root : name, List.of(), firstSentence(source)));
+            }
+        }
+        StringBuilder text = new StringBuilder("In `" + module + "`, below `" + root + "`.\n");
+        itemsByLayer.forEach((layer, items) -> text.append(layers.length == 1 ? "\n" : "\n### " + layers[layer].title() + "\n\n")
+                .append(String.join("", items.values())));
+        new ReferencePage("packages.md").expect(module, text);
+    }
+
+    /** Returns the index of the lowest layer that names the package or a package around it. */
+    private static int layerOf(String name, Layer... layers) {
+        return IntStream.range(0, layers.length)
+                .filter(index -> name.matches("(" + layers[index].packages() + ")(\\..*)?"))
+                .max()
+                .orElseThrow(() -> new AssertionError("add the package " + name + " to a layer of this test"));
+    }
+
+    private static String firstSentence(String source) {
+        return findAll("(?s)/\\*\\*(.*?)(?:\\.\\s|<p>|\\*/)", source).get(0)
+                .replaceAll("\n \\* ?", " ")
+                .replaceAll("\\{@(?:code |link (?:[a-z]+\\.)*)([^}]*)}", "`$1`");
+    }
+}
