@@ -25,7 +25,7 @@ const (
 )
 
 // A call outlasts the failure of replicas, and runs only once. An attempt that is late goes on beside the next, so a
-// slow line only costs its own time. docs/using/http.md has the rules.
+// slow line only costs its own time. docs/reference/failover.md has the rules.
 type call struct {
 	Request
 	cell     *cell

@@ -1,5 +1,5 @@
 'use strict';
-// One call, which outlasts the failure of replicas and runs only once. docs/using/http.md has the rules.
+// One call, which outlasts the failure of replicas and runs only once. docs/reference/failover.md has the rules.
 
 const { randomUUID } = require('node:crypto');
 const { backoffMs, pause, stopwatch } = require('./clock.js');

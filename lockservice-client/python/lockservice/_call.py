@@ -1,4 +1,4 @@
-"""One call, which outlasts the failure of replicas and runs only once. docs/using/http.md has the rules."""
+"""One call, which outlasts the failure of replicas and runs only once. docs/reference/failover.md has the rules."""
 
 from __future__ import annotations
 

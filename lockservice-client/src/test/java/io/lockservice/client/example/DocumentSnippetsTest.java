@@ -71,10 +71,25 @@ class DocumentSnippetsTest {
         assertEquals(List.of(), missing);
     }
 
+    /** HostsIT builds and runs these files. A reader of the site has only the page, so it must show all of them. */
+    @Test
+    void thePagesOfFrameworksShowTheirWholeProject() throws IOException {
+        for (String framework : List.of("quarkus", "micronaut")) {
+            Path project = Path.of("..", "docs", "examples", framework);
+            String page = squeezed(project.resolve("README.md"));
+            try (Stream<Path> sources = Files.walk(project.resolve("src"))) {
+                List<Path> missing = Stream.concat(Stream.of(project.resolve("pom.xml")), sources)
+                        .filter(file -> Files.isRegularFile(file) && !page.contains(squeezed(file)))
+                        .toList();
+                assertEquals(List.of(), missing);
+            }
+        }
+    }
+
     /** All but the pages on Spring Boot and the test kit, whose programs are in the tests of those modules. */
     private static List<Path> documents() throws IOException {
         List<Path> documents = new ArrayList<>(List.of(Path.of("..", "README.md")));
-        for (String folder : List.of("using", "running", "changing")) {
+        for (String folder : List.of("using", "running", "changing", "reference")) {
             try (DirectoryStream<Path> pages = Files.newDirectoryStream(Path.of("..", "docs", folder), "*.md")) {
                 pages.forEach(documents::add);
             }

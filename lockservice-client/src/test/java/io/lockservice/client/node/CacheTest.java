@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 
-/** Each line of what docs/using/http-files.md asks of a client that keeps copies. */
+/** Each line of what docs/reference/protocol.md asks of a client that keeps copies. */
 class CacheTest {
     private static final String NAME = "/ls/local/x";
     private static final long LEASE_MS = 12_000;

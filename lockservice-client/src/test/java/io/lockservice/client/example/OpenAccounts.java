@@ -1,0 +1,29 @@
+package io.lockservice.client.example;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.node.Nodes;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
+import io.lockservice.client.txn.TransactionResult;
+
+/** The program of docs/using/java-transactions.md. */
+class OpenAccounts {
+    public static void main(String[] urls) throws Exception {
+        try (LockServiceClient client = LockServiceClient.connect(urls)) {
+            Session session = client.openSession(SessionOptions.named("host-a")).await();
+            Nodes.of(session).makeDirectories("/ls/local/app").await();
+            TransactionResult result = Transaction.when(Guard.absent("/ls/local/app/alice"))
+                    .then(
+                            Step.write("/ls/local/app/alice", "90".getBytes(UTF_8)),
+                            Step.write("/ls/local/app/bob", "10".getBytes(UTF_8)))
+                    .commit(session)
+                    .await();
+            System.out.println(result.succeeded() ? "opened both accounts" : "changed nothing");
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.lockservice.client.example;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.threadlock.ThreadLock;
+import io.lockservice.client.threadlock.ThreadLocks;
+
+/** The program of docs/using/locks.md. */
+class SingleJob {
+    public static void main(String[] urls) {
+        try (LockServiceClient client = LockServiceClient.connect(urls)) {
+            ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("host-a"));
+            ThreadLock lock = locks.lock("/ls/local/app/job");
+            if (!lock.tryLock()) {
+                System.out.println("the lock is taken, or the cell did not answer");
+                return;
+            }
+            try (ThreadLock.Held held = lock.held()) {
+                System.out.println("I run the job, with token " + held.token());
+            }
+        }
+    }
+}
