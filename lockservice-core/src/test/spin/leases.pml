@@ -57,7 +57,7 @@ mtype = { Idle, Sending, Arrived, Parked, Released }
 
 typedef Replica {
     mtype role = Follower;
-    byte promised, given, leaseHolder, leaseRest; // Acceptor. Here `given` is always on disk
+    byte promised, given, leaseHolder, leaseRest; // Acceptor. `given` is its journaledPromise, here always on disk
 
     // Rounds. The leader answers each round itself, so one follower makes a majority.
     byte roundAge;                    // of the last Heartbeat
@@ -94,7 +94,7 @@ inline giveUp() {
     IF(callee == self, endCall())
 }
 
-// Acceptor.willing, promise and grant. A leader needs no lease from its own acceptor, because it gives up when that promises.
+// Acceptor.mayPromiseTo, promise and grant. A leader needs no lease from its own acceptor, because it gives up when that promises.
 #define willing (me.leaseRest == 0 || me.leaseHolder == from)
 inline promise(isDurable) {
     IF(number > me.promised, giveUp(); me.promised = number);
@@ -132,7 +132,7 @@ inline lead() {
     me.hasQuorum = false
 }
 
-// Leader.beat
+// Leader.sendHeartbeats
 #define leads(it) (it.role == Elected || it.role == Serving)
 #define isQuestion (call == Arrived || call == Released)
 inline beat() {

@@ -113,7 +113,7 @@ inline lead() {
     me.role = Elected
 }
 
-// Leader.caughtUpTo, Proposer.valueFor and Leader.open. Accept leaves before the leader's own entry is durable.
+// Leader.caughtUpTo, Proposer.valueFor and Leader.openSlot. Accept leaves before the leader's own entry is durable.
 #define isCaughtUp (me.chosenSlot >= me.promisedSlot || !RULE(LearnFirst))
 #define next max(me.nextSlot, me.chosenSlot)
 inline open() {

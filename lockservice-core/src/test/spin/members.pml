@@ -131,7 +131,7 @@ inline reconfigure(ids) {
     IF(canBecome(latest) && (isMajority(latest, found) || !RULE(KnownToNew)), printf("r%d wants the voters %d\n", self, ids); open(latest))
 }
 
-// Leader.open. Nothing is proposed after a change until it is chosen.
+// Leader.openSlot. Nothing is proposed after a change until it is chosen.
 inline open(proposal) {
     s = next;
     sent.value[s] = proposal;

@@ -11,21 +11,27 @@ import java.util.concurrent.CompletableFuture;
  * The calls of {@link LockService} with futures. They never block, so an event loop may make them.
  *
  * <p>A future completes on a daemon thread of the client, where its stages may block. If you end the future yourself, with {@code cancel}
- * or {@code orTimeout} for example, that cancels the call, and the client closes a result that comes too late. A stage that you derive
- * from the future does not cancel the call. Neither does a {@code get} that times out, so limit a wait for a lock in the request. Every
- * failure, also of an invalid argument, comes through the future.
+ * or {@code orTimeout} for example, that cancels the call, and the client closes a result that comes too late. A stage that you derive from
+ * the future does not cancel the call. Neither does a {@code get} that times out, so limit a wait for a lock in the request. Every failure,
+ * also of an invalid argument, comes through the future.
  *
- * <p>The calls that wait for a lock have other names than their blocking forms, so that a line that drops the future does not look
- * as if it waits.
+ * <p>The calls that wait for a lock are named differently from their blocking forms, so that code which ignores the future is not mistaken
+ * for code that waits.
  */
 public interface AsyncLockService {
-    /** See {@link LockService#lock}. A second request for a name waits for the first, also on the same thread. */
+    /**
+     * Requests a lock without a time limit, like {@link LockService#lock}. A second request for a name waits for the first, also on the
+     * same thread.
+     */
     CompletableFuture<Hold> requestLock(String name, LockOption... options);
 
-    /** See {@link LockService#tryLock}. */
+    /** Requests a lock with a time limit, like {@link LockService#tryLock}. */
     CompletableFuture<Hold> requestLock(String name, Duration wait, LockOption... options);
 
-    /** See {@link LockService#elect}. The future completes when the candidacy has ended. Cancel it to end the candidacy. A failure is also logged. */
+    /**
+     * Makes this program a candidate in an election, like {@link LockService#elect}. The future completes when the candidacy has ended.
+     * Cancel it to end the candidacy. A failure is also logged.
+     */
     CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work, LockOption... options);
 
     /** See {@link LockService#leader}. */

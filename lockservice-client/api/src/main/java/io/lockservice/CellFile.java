@@ -26,7 +26,10 @@ public final class CellFile {
         return new String(content, UTF_8);
     }
 
-    /** Returns a text for {@link WriteOption#ifVersion}. It changes with each write, and if the file is created again. */
+    /**
+     * Returns the file's version, an opaque string for {@link WriteOption#ifVersion}. It changes with each write, and if the file is
+     * created again.
+     */
     public String version() {
         return version;
     }
@@ -41,7 +44,7 @@ public final class CellFile {
         return version.hashCode();
     }
 
-    /** Leaves out the content, which may be secret. */
+    /** Returns the size and the version, but not the content, which may be secret. */
     @Override
     public String toString() {
         return content.length + " bytes in version " + version;

@@ -6,17 +6,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Conditions and steps, at most 128 together. If all conditions hold, the cell executes all steps at once, in their order. If a step
- * fails, it executes none. Nothing is sent before {@link #commit}. Each other method adds to this object, and returns it. Not thread-safe.
+ * An atomic change of several files, made of at most 128 conditions and steps in total. If all conditions hold, the cell executes all steps
+ * at once, in their order. If a step fails, it executes none. Nothing is sent before {@link #commit}. Each other method adds to this
+ * object, and returns it. Not thread-safe.
  */
 public interface CellTransaction {
-    /** Only if the file still has this {@linkplain CellFile#version version}. */
+    /** Adds the condition that the file still has this {@linkplain CellFile#version version}. */
     CellTransaction ifVersion(String name, String version);
 
-    /** Only if no node has this name. */
+    /** Adds the condition that no node has this name. */
     CellTransaction ifMissing(String name);
 
-    /** Only while this lock is held. A transaction has at most one such lock. */
+    /** Adds the condition that this lock is held. A transaction has at most one such lock. */
     CellTransaction fencedBy(Hold hold);
 
     /** Reads a file, which must exist. */

@@ -25,7 +25,10 @@ public interface Hold extends AutoCloseable {
     /** Returns a text that proves this hold to the cell: see {@link WriteOption#fencedBy(String)}. Other programs can use it too. */
     String sequencer();
 
-    /** Whether the lock is held now. This asks only the clock, so it is right also after a pause. Once false, it stays false. */
+    /**
+     * Whether the lock is held now. The method checks the lease against the local clock and sends no request, so it is also right just
+     * after a pause of the process. Once false, it stays false.
+     */
     boolean isHeld();
 
     /** Returns how long {@link #isHeld} stays true without another reply of the cell. */

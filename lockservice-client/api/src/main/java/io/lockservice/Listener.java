@@ -8,9 +8,9 @@ package io.lockservice;
 @FunctionalInterface
 public interface Listener<T> {
     /**
-     * Takes the first state, or a changed one.
+     * Called with the first state, and after each change.
      *
-     * @throws Exception is logged. The next call comes with the next change
+     * @throws Exception if the listener fails. The client logs the exception, and calls the listener again at the next change
      */
     void changed(T state) throws Exception;
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockLostException extends CellException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception with one of these codes and an explanation. */
+    /** Creates an exception with the code {@code lock-lost} or {@code sequencer-invalid}, and an explanation. */
     public LockLostException(String code, String detail, @Nullable Throwable cause) {
         super(code, detail, cause);
     }

@@ -12,12 +12,15 @@ public interface LockOption {
         return new Options.Shared();
     }
 
-    /** Shows up to 256 characters to those who ask for the holder, such as the leader's address. */
+    /** Attaches a note of up to 256 characters to the hold, such as the leader's address. Programs that ask for the holder see the note. */
     static LockOption note(String text) {
         return new Options.Note(text);
     }
 
-    /** Keeps others out for up to a minute after this holder's lease has ended, for resources that cannot check tokens. */
+    /**
+     * Keeps the lock from others for {@code delay}, at most a minute, after this holder's lease has ended. Use it for resources that cannot
+     * check tokens.
+     */
     static LockOption lockDelay(Duration delay) {
         return new Options.LockDelay(delay);
     }

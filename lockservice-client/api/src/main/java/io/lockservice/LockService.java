@@ -40,7 +40,7 @@ public interface LockService extends AutoCloseable {
         return builder().urls(urls).connect();
     }
 
-    /** Begins a client with further settings. */
+    /** Returns a builder for a client that needs more settings than its URLs. */
     static Builder builder() {
         return new Builder();
     }
@@ -133,9 +133,9 @@ public interface LockService extends AutoCloseable {
      * Registers an instance of a service, and returns when others can find it. It stays registered until you close the result. If it is
      * lost, in an outage for example, the client registers it again.
      *
-     * <p>A later registration of the same id and principal replaces this one at once, also from another program. This one comes back
-     * when that one has ended. So to change an instance, register it again, and then close the old registration. If this call fails, the
-     * client withdraws whatever the cell has stored, and the earlier registration comes back within 10 s.
+     * <p>A later registration of the same id and principal replaces this one at once, also from another program. The earlier registration
+     * comes back when the later one has ended. So to change an instance, register it again, and then close the old registration. If this
+     * call fails, the client withdraws whatever the cell has stored, and the earlier registration comes back within 10 s.
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
@@ -159,16 +159,16 @@ public interface LockService extends AutoCloseable {
      */
     String request(String method, String path, String json, WriteOption... options) throws InterruptedException;
 
-    /** Returns the same calls with futures. They never block. */
+    /** Returns a view of this client whose calls return futures and never block. */
     AsyncLockService async();
 
     /**
      * Tells holders and leaders that their locks are lost, waits for them, and then ends all locks, registrations and watches. Later calls
      * fail with the code {@code closed}.
      *
-     * <p>Work has the client's timeout to close its {@link Hold}, and the lease is renewed meanwhile. A hold has only a second if it came
-     * from {@link #async()}, or if the thread that took it has ended. If a hold is still open then, nothing is released, and the lease runs
-     * out. The locks of the calling thread need no wait.
+     * <p>The client waits up to its timeout for the program to close each {@link Hold}, and renews the lease meanwhile. It waits only a
+     * second if the hold came from {@link #async()}, or if the thread that took it has ended. If a hold is still open then, nothing is
+     * released, and the lease runs out. The locks of the calling thread need no wait.
      *
      * <p>This call waits up to 10 s, but not on an event loop, in a listener or in a leader's work.
      */
@@ -196,31 +196,40 @@ public interface LockService extends AutoCloseable {
             return set(Setting.URLS, String.join(",", List.of(urls)));
         }
 
-        /** The id of the only cell to use: {@code LOCKSERVICE_CELL_ID}, or else the first cell that serves the client. */
+        /**
+         * Sets the id of the only cell that the client may use. The default is {@code LOCKSERVICE_CELL_ID}, or else the id of the first
+         * cell that serves the client.
+         */
         public Builder cellId(String id) {
             return set(Setting.CELL_ID, id);
         }
 
-        /** The PEM file with the certificate of the cell's CA: {@code LOCKSERVICE_AUTHORITY}, or else the CAs that Java trusts. */
+        /**
+         * Sets the PEM file with the certificate of the cell's CA. The default is {@code LOCKSERVICE_AUTHORITY}, or else the CAs that Java
+         * trusts.
+         */
         public Builder authority(Path file) {
             return set(Setting.AUTHORITY, file);
         }
 
         /**
-         * The PEM files with the program's certificate and key: {@code LOCKSERVICE_CERTIFICATE} and {@code LOCKSERVICE_KEY}. Renewed files
-         * need no restart.
+         * Sets the PEM files with the program's certificate and key. The defaults are {@code LOCKSERVICE_CERTIFICATE} and
+         * {@code LOCKSERVICE_KEY}. Renewed files need no restart.
          */
         public Builder certificate(Path file, Path key) {
             return set(Setting.CERTIFICATE, file).set(Setting.KEY, key);
         }
 
-        /** The token that says who the program is: {@code LOCKSERVICE_BEARER_TOKEN}. */
+        /** Sets the bearer token that authenticates the program. The default is {@code LOCKSERVICE_BEARER_TOKEN}. */
         public Builder bearerToken(String token) {
             settings.remove(Setting.BEARER_TOKEN_FILE);
             return set(Setting.BEARER_TOKEN, token);
         }
 
-        /** The file with that token: {@code LOCKSERVICE_BEARER_TOKEN_FILE}. A renewed file needs no restart. */
+        /**
+         * Sets the file that contains the bearer token. The default is {@code LOCKSERVICE_BEARER_TOKEN_FILE}. A renewed file needs no
+         * restart.
+         */
         public Builder bearerTokenFile(Path file) {
             settings.remove(Setting.BEARER_TOKEN);
             return set(Setting.BEARER_TOKEN_FILE, file);
@@ -244,7 +253,10 @@ public interface LockService extends AutoCloseable {
             return set(Setting.TIMEOUT, timeout);
         }
 
-        /** The cell's {@code clock.driftPercent}; default 16. The client treats a lease as shorter by this share. */
+        /**
+         * Sets the allowance for clock drift, which should equal the cell's {@code clock.driftPercent}; default 16. The client treats a
+         * lease as shorter by this percentage.
+         */
         public Builder driftPercent(int percent) {
             return set(Setting.DRIFT_PERCENT, percent);
         }

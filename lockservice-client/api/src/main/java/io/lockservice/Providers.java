@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 final class Providers {
     private Providers() {}
 
-    /** Prefers the self-contained client. The other one is then never started, so the host's libraries need not fit it. */
+    /**
+     * Returns the client on the class path, and prefers the shaded one. The unshaded client is then never started, so the application's
+     * libraries need not be compatible with it.
+     */
     static Provider find() {
         return Stream.of(Provider.class.getClassLoader(), Thread.currentThread().getContextClassLoader())
                 .flatMap(loader -> ServiceLoader.load(Provider.class, loader).stream())

@@ -1,8 +1,8 @@
 package io.lockservice;
 
-/** The calls of a listener, for a file or a service. Thread-safe. */
+/** A listener's subscription to the changes of a file or a service. Thread-safe. */
 public interface Subscription extends AutoCloseable {
-    /** Ends the calls. It does not wait for one that has begun, so the listener may call it too. */
+    /** Stops calling the listener. This method does not wait for a running call, so the listener itself may call it. */
     @Override
     void close();
 }

@@ -2,7 +2,10 @@ package io.lockservice;
 
 import org.jspecify.annotations.Nullable;
 
-/** The cell may have executed a write. {@link WriteOption#repeating} finds out. Its code is {@code outcome-unknown}. Not to be confused with {@code OutcomeUnknownException} of the full client. */
+/**
+ * It is unknown whether the cell has executed a write. Repeat the call with {@link WriteOption#repeating} to find out. The code is
+ * {@code outcome-unknown}. Not to be confused with {@code OutcomeUnknownException} of the full client.
+ */
 public final class UnknownOutcomeException extends CellException {
     private static final long serialVersionUID = 1L;
 

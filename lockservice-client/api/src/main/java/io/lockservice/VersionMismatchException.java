@@ -2,7 +2,10 @@ package io.lockservice;
 
 import org.jspecify.annotations.Nullable;
 
-/** A file is not as a condition demands, so nothing was changed. Read it again. Its code is {@code generation-mismatch}. */
+/**
+ * A condition on a file's version or existence did not hold, so nothing was changed. Read the file again. The code is
+ * {@code generation-mismatch}.
+ */
 public final class VersionMismatchException extends CellException {
     private static final long serialVersionUID = 1L;
 

@@ -4,30 +4,33 @@ import io.lockservice.spi.Options;
 
 /** An option of a write or a deletion. The static methods make them. */
 public interface WriteOption {
-    /** Only if the file still has this {@linkplain CellFile#version version}: compare and swap. */
+    /** Writes or deletes only if the file still has this {@linkplain CellFile#version version}: compare and swap. */
     static WriteOption ifVersion(String version) {
         return new Options.IfVersion(version);
     }
 
-    /** Only if the file does not exist. Not for a deletion. */
+    /** Writes only if the file does not exist. Not for a deletion. */
     static WriteOption ifMissing() {
         return new Options.IfMissing();
     }
 
-    /** Only while this lock is held. Otherwise the call throws {@link LockLostException}. */
+    /** Writes or deletes only while this lock is held. Otherwise the call throws {@link LockLostException}. */
     static WriteOption fencedBy(Hold hold) {
         return fencedBy(hold.sequencer());
     }
 
-    /** The same for a lock of another program, which has sent you its {@linkplain Hold#sequencer sequencer}. */
+    /**
+     * Writes or deletes only while another program holds its lock. That program has sent you the lock's
+     * {@linkplain Hold#sequencer sequencer}.
+     */
     static WriteOption fencedBy(String sequencer) {
         return new Options.FencedBy(sequencer);
     }
 
     /**
-     * Creates a file that the cell deletes when this client is closed, or its lease ends. The file must not exist, so change it with a plain
-     * write. The client neither reports its end nor writes it again: to stay visible, {@linkplain LockService#register register} an instance
-     * instead. Not for a deletion.
+     * Creates a file that the cell deletes when this client is closed, or its lease ends. The file must not exist yet, so leave this option
+     * out of later writes. The client neither reports the deletion nor creates the file again: to stay visible,
+     * {@linkplain LockService#register register} an instance instead. Not for a deletion.
      */
     static WriteOption ephemeral() {
         return new Options.Ephemeral();

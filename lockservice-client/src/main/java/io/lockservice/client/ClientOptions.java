@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * changes do not affect it. Not thread-safe.
  */
 public final class ClientOptions {
-    /** A client cannot have more connections to one address, because TCP has no more ports. */
-    private static final int MOST_PORTS = 65_535;
+    /** The upper bound for connections to one address, which is the number of TCP ports. */
+    private static final int MAX_TCP_PORTS = 65_535;
 
     private final List<Address> addresses;
     private @Nullable Vertx vertx;
@@ -45,7 +45,7 @@ public final class ClientOptions {
     private boolean channel = true;
     private @Nullable String host;
     private String cellId = "";
-    private Consumer<String> cellChanges = warning -> {};
+    private Consumer<String> cellChangeListener = warning -> {};
     private Supplier<@Nullable String> traceparent = () -> null;
 
     private ClientOptions(List<Address> addresses) {
@@ -77,12 +77,12 @@ public final class ClientOptions {
     }
 
     /**
-     * Gets the warning that the client follows another cell, for {@code lockctl}, which has no log.
+     * Passes the warning that the client has switched to another cell to {@code value}. {@code lockctl} needs this, because it has no log.
      *
      * @hidden
      */
     public ClientOptions cellChangesTo(Consumer<String> value) {
-        cellChanges = value;
+        cellChangeListener = value;
         return this;
     }
 
@@ -169,32 +169,33 @@ public final class ClientOptions {
      * The deadline of an operation over all attempts, in milliseconds; default 10,000. Time to wait for a lock is added to it.
      */
     public ClientOptions operationTimeoutMs(long value) {
-        operationTimeoutMs = positive(value, "operationTimeoutMs");
+        operationTimeoutMs = requirePositive(value, "operationTimeoutMs");
         return this;
     }
 
     /**
-     * How long one replica has at most before another is asked as well, in milliseconds; default 3,000. A replica that answers no other
-     * call either has only 300 ms, or twice the time that answers have lately taken. A late answer still counts. Time to wait for a lock
-     * and to send a large body is added.
+     * How long the client waits for one replica before it also asks another, in milliseconds; default 3,000. If the replica answers no
+     * other call either, the client waits only 300 ms, or twice the recent response time. A late answer still counts. Time to wait for a
+     * lock and to send a large body is added.
      */
     public ClientOptions attemptTimeoutMs(long value) {
-        attemptTimeoutMs = positive(value, "attemptTimeoutMs");
+        attemptTimeoutMs = requirePositive(value, "attemptTimeoutMs");
         return this;
     }
 
     /** The longest pause between two attempts, in milliseconds; default 2,000. */
     public ClientOptions maxBackoffMs(long value) {
-        maxBackoffMs = positive(value, "maxBackoffMs");
+        maxBackoffMs = requirePositive(value, "maxBackoffMs");
         return this;
     }
 
     /**
-     * How long a call waits for a connection to a replica before it gives that attempt up, in milliseconds. By default it waits 1,000 ms
-     * for a channel, whose opening then goes on, and half of the {@link #operationTimeoutMs} for an HTTP connection.
+     * How long a call waits for a connection to a replica before it gives that attempt up, in milliseconds. For a channel the default is
+     * 1,000 ms, after which the channel keeps connecting in the background. For an HTTP connection it is half of the
+     * {@link #operationTimeoutMs}.
      */
     public ClientOptions connectTimeoutMs(int value) {
-        connectTimeoutMs = (int) positive(value, "connectTimeoutMs");
+        connectTimeoutMs = (int) requirePositive(value, "connectTimeoutMs");
         hasOwnConnectTimeout = true;
         return this;
     }
@@ -204,7 +205,7 @@ public final class ClientOptions {
      * {@link #channel(boolean) channel}.
      */
     public ClientOptions maxConnections(int value) {
-        maxConnections = connections(value, "maxConnections");
+        maxConnections = checkedConnectionLimit(value, "maxConnections");
         return this;
     }
 
@@ -215,7 +216,7 @@ public final class ClientOptions {
      * <p>Beyond the limit, a request still gets a free lock at once, but entering a lock's queue can take 20 s.
      */
     public ClientOptions maxWaitingCalls(int value) {
-        maxWaitingCalls = connections(value, "maxWaitingCalls");
+        maxWaitingCalls = checkedConnectionLimit(value, "maxWaitingCalls");
         return this;
     }
 
@@ -299,16 +300,16 @@ public final class ClientOptions {
                 followLeader,
                 addressTranslator,
                 cellId,
-                cellChanges);
+                cellChangeListener);
     }
 
     /** The {@code traceparent} of a call that this thread makes now, or null if it has none or an invalid one. */
     Supplier<@Nullable String> traceparent() {
         Supplier<@Nullable String> source = traceparent;
         return () -> {
-            AtomicReference<@Nullable String> told = new AtomicReference<>();
-            UserCode.run("the source of the traceparent", () -> told.set(source.get()));
-            String header = told.get();
+            AtomicReference<@Nullable String> suppliedHeader = new AtomicReference<>();
+            UserCode.run("the source of the traceparent", () -> suppliedHeader.set(source.get()));
+            String header = suppliedHeader.get();
             return header == null || TraceId.ofTraceparent(header) == null ? null : header;
         };
     }
@@ -333,7 +334,10 @@ public final class ClientOptions {
         return connectTimeoutMs;
     }
 
-    /** A connection that takes over half of a call's time leaves too little for the round trip of the call. */
+    /**
+     * Returns the timeout for opening an HTTP connection. The default is half of the operation timeout, which leaves the other half for the
+     * request.
+     */
     int longestConnectMs() {
         long halfMs = Math.min(Integer.MAX_VALUE, operationTimeoutMs / 2);
         return hasOwnConnectTimeout ? connectTimeoutMs : (int) Math.max(connectTimeoutMs, halfMs);
@@ -351,12 +355,12 @@ public final class ClientOptions {
         return channel;
     }
 
-    /** Limits the number, because Vert.x allocates memory for the maximum. */
-    private static int connections(int value, String name) {
-        return (int) Math.min(MOST_PORTS, positive(value, name));
+    /** Checks a connection limit, and caps it at the number of TCP ports, because Vert.x allocates memory for the whole limit. */
+    private static int checkedConnectionLimit(int value, String name) {
+        return (int) Math.min(MAX_TCP_PORTS, requirePositive(value, name));
     }
 
-    private static long positive(long value, String name) {
+    private static long requirePositive(long value, String name) {
         if (value <= 0) {
             throw new IllegalArgumentException(name + " must be above 0, not " + value);
         }

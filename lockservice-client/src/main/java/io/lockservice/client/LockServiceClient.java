@@ -69,12 +69,15 @@ public final class LockServiceClient implements AutoCloseable {
     private static final long WAKE_CHECK_MS = 250;
 
     /** The most calls that can wait on one channel, even if the options allow more. */
-    private static final int WAITS_ON_A_CHANNEL = 896;
+    private static final int MAX_WAITS_PER_CHANNEL = 896;
 
     private static final int KEY_BYTES = 12;
     private static final int HOSTS_REFRESH_MS = 1_000;
 
-    /** Vert.x warns if a task takes longer. The first call loads classes, which takes seconds on a busy machine. */
+    /**
+     * How long a task may block the client's event loop before Vert.x warns. It is generous, because the first call loads classes, which
+     * takes seconds on a busy machine.
+     */
     private static final long MAX_FIRST_CALL_SECONDS = 15;
 
     private final WatchedLoop loop;
@@ -82,35 +85,35 @@ public final class LockServiceClient implements AutoCloseable {
     private final Settings settings;
     private final Observers observers;
     private final Failover failover;
-    private final int mostWaits;
+    private final int maxWaitingCalls;
     private final Supplier<String> host;
     private final Closing closing;
     private final RefusedFences refusedFences = new RefusedFences(() -> loop().nanoTime());
-    private final @Nullable Vertx own;
+    private final @Nullable Vertx ownedVertx;
     private final @Nullable ThreadLoop ownThread;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
-    private final Set<Future<Session>> openings = new LinkedHashSet<>();
-    private final Set<Future<Void>> closings = new LinkedHashSet<>();
+    private final Set<Future<Session>> openingSessions = new LinkedHashSet<>();
+    private final Set<Future<Void>> closingSessions = new LinkedHashSet<>();
     private final Set<Supplier<Future<Void>>> closers = new LinkedHashSet<>();
     private final Map<Class<?>, Object> recipes = new ConcurrentHashMap<>();
-    private volatile @Nullable Renewal renewal;
+    private volatile @Nullable Renewal credentialRenewal;
     private long epoch = -1;
-    private long lookAtNanos;
-    private final AtomicReference<@Nullable Promise<Void>> down = new AtomicReference<>();
-    private boolean isChecking;
+    private long nextLeaseCheckNanos;
+    private final AtomicReference<@Nullable Promise<Void>> shutdownPromise = new AtomicReference<>();
+    private boolean isWakeCheckScheduled;
     private boolean closed;
 
     LockServiceClient(
-            Loop loop, Transport transport, ClientOptions options, Failover.Chance chance, @Nullable Vertx own) {
-        this.loop = new WatchedLoop(loop, this::lookAtSessions, options.traceparent());
+            Loop loop, Transport transport, ClientOptions options, Failover.Chance chance, @Nullable Vertx ownedVertx) {
+        this.loop = new WatchedLoop(loop, this::checkLeases, options.traceparent());
         this.transport = transport;
         this.settings = options.settings();
         this.observers = new Observers();
-        this.failover = new Failover(this.loop, transport, settings, chance, this::sawEpoch, observers);
-        this.mostWaits = Math.min(options.maxWaitingCalls(), WAITS_ON_A_CHANNEL);
-        this.own = own;
+        this.failover = new Failover(this.loop, transport, settings, chance, this::recordEpoch, observers);
+        this.maxWaitingCalls = Math.min(options.maxWaitingCalls(), MAX_WAITS_PER_CHANNEL);
+        this.ownedVertx = ownedVertx;
         this.ownThread = loop instanceof ThreadLoop thread ? thread : null;
-        this.closing = new Closing(this.loop, own != null || ownThread != null);
+        this.closing = new Closing(this.loop, ownedVertx != null || ownThread != null);
         this.host = options.host();
     }
 
@@ -139,23 +142,24 @@ public final class LockServiceClient implements AutoCloseable {
     public static LockServiceClient connectForFewCalls(ClientOptions options) {
         Loop loop = new ThreadLoop(System::nanoTime, System::currentTimeMillis);
         Transport transport = new SocketTransport(options.tls(), options.longestConnectMs());
-        LockServiceClient client = new LockServiceClient(loop, transport, options, chance(), null);
+        LockServiceClient client = new LockServiceClient(loop, transport, options, newRandomness(), null);
         if (!options.files().isEmpty()) {
-            client.renewal = Renewal.begin(options.files());
+            client.credentialRenewal = Renewal.begin(options.files());
         }
         return client;
     }
 
     private static LockServiceClient create(ClientOptions options) {
-        Vertx own = options.vertx() == null ? ownVertx() : null;
-        Vertx vertx = options.vertx() == null ? own : options.vertx();
+        Vertx ownedVertx = options.vertx() == null ? ownVertx() : null;
+        Vertx vertx = options.vertx() == null ? ownedVertx : options.vertx();
         if (vertx == null) {
             throw new IllegalStateException("no Vert.x");
         }
         VertxLoop loop = new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis);
-        LockServiceClient client = new LockServiceClient(loop, transport(vertx, loop, options), options, chance(), own);
+        LockServiceClient client =
+                new LockServiceClient(loop, transport(vertx, loop, options), options, newRandomness(), ownedVertx);
         if (!options.files().isEmpty()) {
-            client.renewal = Renewal.begin(vertx, options.files());
+            client.credentialRenewal = Renewal.begin(vertx, options.files());
         }
         return client;
     }
@@ -193,9 +197,10 @@ public final class LockServiceClient implements AutoCloseable {
             ApiCall<SessionApi.Opened> open = sessionOptions.opening(host.get());
             Future<Session> opening = failover.start(open.operation())
                     .future()
-                    .map(answered -> opened(sessionOptions, open.read(answered.response()), answered.firstSentNanos()));
-            openings.add(opening);
-            opening.onComplete(opened -> openings.remove(opening));
+                    .map(answered ->
+                            startSession(sessionOptions, open.read(answered.response()), answered.firstSentNanos()));
+            openingSessions.add(opening);
+            opening.onComplete(opened -> openingSessions.remove(opening));
             return opening;
         });
     }
@@ -231,7 +236,7 @@ public final class LockServiceClient implements AutoCloseable {
         return new Pending<>(
                 done,
                 () -> loop.execute(() -> {
-                    // Already set when this runs, because the loop runs its tasks in order.
+                    // The attempts are already set when this task runs, because the loop runs its tasks in order.
                     Attempts attempts = begun.get();
                     if (attempts != null) {
                         attempts.cancel(new CancellationException("the call was cancelled"));
@@ -278,11 +283,11 @@ public final class LockServiceClient implements AutoCloseable {
      * @hidden
      */
     public boolean hasRoomToWait() {
-        return failover.waits() < mostWaits;
+        return failover.waits() < maxWaitingCalls;
     }
 
     /**
-     * The ids of the data of the cell's present and former members, as far as this client has followed them. Thread-safe.
+     * Returns the incarnations (ids of data directories) of the present and former members that this client has seen. Thread-safe.
      *
      * @hidden
      */
@@ -300,7 +305,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * For locks, which tell of a loss that the program has not seen.
+     * Returns the record of sequencers for which the cell has refused calls. A lock uses it to decide whether the program has noticed a
+     * loss.
      *
      * @hidden
      */
@@ -327,9 +333,9 @@ public final class LockServiceClient implements AutoCloseable {
         return List.copyOf(sessions);
     }
 
-    /** The instance of a recipe that belongs to this client, created by {@code make} at the first call. Thread-safe. */
-    public <T> T recipe(Class<T> type, Function<LockServiceClient, T> make) {
-        return type.cast(recipes.computeIfAbsent(type, ignored -> make.apply(this)));
+    /** The instance of a recipe that belongs to this client, created by {@code factory} at the first call. Thread-safe. */
+    public <T> T recipe(Class<T> type, Function<LockServiceClient, T> factory) {
+        return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
     }
 
     /** Adds an action to run when this client is closed, before its sessions are closed, so that a recipe can stop in order. */
@@ -351,31 +357,32 @@ public final class LockServiceClient implements AutoCloseable {
      */
     public Future<Void> shutdown() {
         Context caller = Vertx.currentContext();
-        if (caller == null || caller.owner().equals(own)) {
-            // The client's own context ends with the client.
-            return down();
+        if (caller == null || caller.owner().equals(ownedVertx)) {
+            // Do not complete on the client's own context, because that context ends with the client.
+            return startShutdown();
         }
-        Promise<Void> there = Promise.promise();
-        down().onComplete(result -> {
+        Promise<Void> callerPromise = Promise.promise();
+        startShutdown().onComplete(result -> {
             try {
-                caller.runOnContext(ignored -> there.handle(result));
+                caller.runOnContext(ignored -> callerPromise.handle(result));
             } catch (RejectedExecutionException vertxIsClosed) {
-                there.handle(result);
+                callerPromise.handle(result);
             }
         });
-        return there.future();
+        return callerPromise.future();
     }
 
-    private Future<Void> down() {
-        Promise<Void> mine = Promise.promise();
-        Promise<Void> first = down.compareAndExchange(null, mine);
+    private Future<Void> startShutdown() {
+        Promise<Void> newPromise = Promise.promise();
+        Promise<Void> first = shutdownPromise.compareAndExchange(null, newPromise);
         if (first != null) {
             return first.future();
         }
         closing.clientIsClosedBy(Thread.currentThread());
-        // Not the promise itself: with Vert.x 4 this class would not load, and could not say why.
-        loop.execute(() -> closedInOrder().onComplete(mine::handle));
-        return mine.future();
+        // Pass a method reference instead of the promise. Otherwise this class would fail to load under Vert.x 4,
+        // before it could report the wrong version.
+        loop.execute(() -> closeInOrder().onComplete(newPromise::handle));
+        return newPromise.future();
     }
 
     /**
@@ -384,12 +391,12 @@ public final class LockServiceClient implements AutoCloseable {
      * @throws IllegalStateException if this client is closed or is being closed
      */
     public void checkOpen() {
-        if (down.get() != null) {
+        if (shutdownPromise.get() != null) {
             throw new IllegalStateException("this client is closed");
         }
     }
 
-    private Future<Void> closedInOrder() {
+    private Future<Void> closeInOrder() {
         return Future.succeededFuture().compose(begun -> {
             closed = true;
             Future<?> first = Future.join(List.copyOf(closers).stream()
@@ -413,17 +420,17 @@ public final class LockServiceClient implements AutoCloseable {
 
     private Future<Void> closeSessions() {
         // A session that is still being opened would otherwise stay in the cell until its lease ends.
-        return Future.join(List.copyOf(openings)).transform(ignored -> {
+        return Future.join(List.copyOf(openingSessions)).transform(ignored -> {
             List.copyOf(sessions).forEach(Session::shutdown);
-            return Future.join(List.copyOf(closings)).mapEmpty();
+            return Future.join(List.copyOf(closingSessions)).mapEmpty();
         });
     }
 
     private Future<Void> closeConnections() {
-        // Closing the sessions may have needed a new token.
-        Renewal reading = renewal;
-        if (reading != null) {
-            reading.stop();
+        // Stop reloading the credentials only now, because closing the sessions may have needed a new token.
+        Renewal runningRenewal = credentialRenewal;
+        if (runningRenewal != null) {
+            runningRenewal.stop();
         }
         failover.close();
         return loop.endCalls().transform(ignored -> transport.close()).transform(ignored -> closeLoop());
@@ -433,13 +440,13 @@ public final class LockServiceClient implements AutoCloseable {
         if (ownThread != null) {
             return ownThread.close();
         }
-        return own == null ? Future.succeededFuture() : own.close();
+        return ownedVertx == null ? Future.succeededFuture() : ownedVertx.close();
     }
 
     /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in a callback from this client. */
     @Override
     public void close() {
-        Future<Void> end = down();
+        Future<Void> end = startShutdown();
         if (!closing.await(end.toCompletionStage().toCompletableFuture(), !UserCode.isCaller())) {
             // Sessions that could not be closed end when their leases do.
             PlainLog.of(LockServiceClient.class)
@@ -460,10 +467,10 @@ public final class LockServiceClient implements AutoCloseable {
         return closing.await(end.toCompletionStage().toCompletableFuture(), mayWait);
     }
 
-    /** This client stays open until a session that is being closed is gone. */
+    /** Makes the shutdown of this client wait for {@code end}, the closing of one session. */
     void awaitAtClose(Future<Void> end) {
-        closings.add(end);
-        end.onComplete(ignored -> closings.remove(end));
+        closingSessions.add(end);
+        end.onComplete(ignored -> closingSessions.remove(end));
     }
 
     Failover failover() {
@@ -475,55 +482,58 @@ public final class LockServiceClient implements AutoCloseable {
         observers.tell(observer -> observer.sessionEnded(closedHere));
     }
 
-    private Session opened(SessionOptions sessionOptions, SessionApi.Opened opened, long firstSentNanos) {
-        follow(opened.leader().url());
+    private Session startSession(SessionOptions sessionOptions, SessionApi.Opened opened, long firstSentNanos) {
+        followLeader(opened.leader().url());
         Session session = new Session(this, settings.driftPercent(), sessionOptions, opened, firstSentNanos);
         sessions.add(session);
-        lookBy(session.safeUntilNanos());
-        checkForWaking();
+        scheduleLeaseCheck(session.safeUntilNanos());
+        scheduleWakeCheck();
         session.begin();
         return session;
     }
 
-    /** The sessions must be checked when {@link Loop#elapsedNanos} reaches {@code nanos}, or earlier. */
-    void lookBy(long nanos) {
-        lookAtNanos = sessions.size() == 1 || nanos - lookAtNanos < 0 ? nanos : lookAtNanos;
+    /** Makes sure that the sessions' leases are checked no later than when {@link Loop#elapsedNanos} reaches {@code nanos}. */
+    void scheduleLeaseCheck(long nanos) {
+        nextLeaseCheckNanos = sessions.size() == 1 || nanos - nextLeaseCheckNanos < 0 ? nanos : nextLeaseCheckNanos;
     }
 
-    /** Runs before each task, so that an expired lease is noticed before anything else happens. */
-    private void lookAtSessions() {
-        if (sessions.isEmpty() || loop.elapsedNanos() - lookAtNanos < 0) {
+    /**
+     * Checks the sessions' leases if one may have run out. This runs before each task, so that an expiry is noticed before anything else
+     * happens.
+     */
+    private void checkLeases() {
+        if (sessions.isEmpty() || loop.elapsedNanos() - nextLeaseCheckNanos < 0) {
             return;
         }
         long nextNanos = Long.MAX_VALUE;
         long nowNanos = loop.elapsedNanos();
         for (Session session : sessions) {
-            session.look();
+            session.checkLease();
             long leftNanos = session.safeUntilNanos() - nowNanos;
             nextNanos = leftNanos > 0 ? Math.min(nextNanos, leftNanos) : nextNanos;
         }
-        lookAtNanos = nowNanos + Math.min(nextNanos, Long.MAX_VALUE / 2);
+        nextLeaseCheckNanos = nowNanos + Math.min(nextNanos, Long.MAX_VALUE / 2);
     }
 
-    private void checkForWaking() {
-        if (!isChecking && !sessions.isEmpty()) {
-            isChecking = true;
+    private void scheduleWakeCheck() {
+        if (!isWakeCheckScheduled && !sessions.isEmpty()) {
+            isWakeCheckScheduled = true;
             loop.after(WAKE_CHECK_MS, () -> {
-                isChecking = false;
-                checkForWaking();
+                isWakeCheckScheduled = false;
+                scheduleWakeCheck();
             });
         }
     }
 
-    /** The epoch grows with each change of leader. */
-    private void sawEpoch(long seen) {
+    /** Records the epoch of a reply. A higher epoch than before means that the leader has changed. */
+    private void recordEpoch(long seen) {
         if (epoch >= 0 && seen > epoch) {
             failover.leaderChanged();
         }
         epoch = Math.max(epoch, seen);
     }
 
-    private void follow(String url) {
+    private void followLeader(String url) {
         try {
             if (!url.isEmpty()) {
                 failover.leader(Address.parse(url));
@@ -536,21 +546,21 @@ public final class LockServiceClient implements AutoCloseable {
         }
     }
 
-    private static Failover.Chance chance() {
+    private static Failover.Chance newRandomness() {
         byte[] bytes = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(bytes);
         return new Failover.Chance(
                 new Random(), Base64.getUrlEncoder().withoutPadding().encodeToString(bytes) + ".");
     }
 
-    /** A small instance with daemon threads. It does not cache host names, because replicas may move to other addresses. */
+    /** Creates a small Vert.x instance with daemon threads. It does not cache host names, because replicas may move to other addresses. */
     private static Vertx ownVertx() {
         return Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(1)
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(2)
                 .setUseDaemonThread(true)
-                // Otherwise Vert.x needs a temporary directory.
+                // Resolving files on the class path would need a temporary directory.
                 .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
                 .setMaxEventLoopExecuteTime(MAX_FIRST_CALL_SECONDS)
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)

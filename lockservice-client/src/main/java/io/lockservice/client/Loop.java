@@ -89,7 +89,8 @@ public interface Loop {
             }));
         } catch (RejectedExecutionException e) {
             IllegalStateException closed = new IllegalStateException("this client is closed", e);
-            // An object that has already ended reports that at once. Nothing else can complete without the loop.
+            // Run the work anyway: an object that has already ended answers at once. Any other work needs the loop, and
+            // fails.
             execute(() -> start(work)
                     .onComplete(
                             promise::tryComplete,
@@ -119,7 +120,7 @@ public interface Loop {
     }
 
     /**
-     * A thread beside the loop, for code of the program that may block. Thread-safe.
+     * Creates an executor with one daemon thread, for code of the program that may block and so must not run on the loop. Thread-safe.
      *
      * @hidden
      */
@@ -132,8 +133,8 @@ public interface Loop {
     }
 
     /**
-     * Runs {@code task} on a thread beside the loop, where it waits for no other task. Call every executor of the program from such a
-     * task, because {@code execute} may block, or run its task at once. Thread-safe, and works after the client is closed.
+     * Runs {@code task} outside the loop, on a thread where it never queues behind another task. Call every executor of the program from
+     * such a task, because {@code execute} may block, or run its task at once. Thread-safe, and works after the client is closed.
      *
      * @hidden
      */

@@ -93,27 +93,27 @@ public record Operation(
      */
     public static final Duration REPEATABLE = Duration.ofMinutes(9);
 
-    /** A read. */
+    /** Creates a read with GET. */
     public static Operation get(String path) {
         return of(HttpMethod.GET, path, false);
     }
 
-    /** A write with PUT. */
+    /** Creates a write with PUT. */
     public static Operation put(String path) {
         return of(HttpMethod.PUT, path, true);
     }
 
-    /** A write with POST. */
+    /** Creates a write with POST. */
     public static Operation post(String path) {
         return of(HttpMethod.POST, path, true);
     }
 
-    /** A read with POST, because it needs a body. */
+    /** Creates a read with POST, for reads that need a body. */
     public static Operation query(String path) {
         return of(HttpMethod.POST, path, false);
     }
 
-    /** A write with DELETE. */
+    /** Creates a write with DELETE. */
     public static Operation delete(String path) {
         return of(HttpMethod.DELETE, path, true);
     }
@@ -123,34 +123,32 @@ public record Operation(
         return query(Paths.SEQUENCER_CHECK).json(new JsonObject().put("sequencer", sequencer));
     }
 
-    /** With a JSON body. */
+    /** Returns a copy with a JSON body. */
     public Operation json(JsonObject content) {
         return header("Content-Type", "application/json").withBody(JsonBody.of(content));
     }
 
-    /** With raw bytes as body, such as a file's content. */
+    /** Returns a copy with raw bytes as body, such as a file's content. */
     public Operation withBody(Buffer content) {
         return new Operation(method, path, headers, content, key, isWrite, timing, isKeyNew);
     }
 
-    /** With one more header. */
+    /** Returns a copy with one more header. */
     public Operation header(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
         return new Operation(method, path, Collections.unmodifiableMap(more), body, key, isWrite, timing, isKeyNew);
     }
 
-    /**
-     * The cell refuses the operation unless {@code sequencer} is valid when the operation is executed (Burrows, SetSequencer).
-     */
+    /** Returns a copy that the cell refuses unless {@code sequencer} is valid when the operation is executed (Burrows, SetSequencer). */
     public Operation fencedBy(String sequencer) {
         return header("Lockservice-Sequencer", sequencer);
     }
 
     /**
-     * The same write again, to find out whether it was executed. It has the key of the failed write, and is retried only while
-     * the cell is sure to remember the outcome. After that it fails with an {@link OutcomeUnknownException} again, because the
-     * cell's answer would no longer tell anything about the first attempt.
+     * Returns a repeat of this write, which finds out whether the first attempt was executed. It has the key of the failed write, and is
+     * retried only while the cell is sure to remember the outcome. After that it fails with an {@link OutcomeUnknownException} again,
+     * because the cell's answer would no longer tell anything about the first attempt.
      */
     public Operation settling(OutcomeUnknownException unknown) {
         return new Operation(
@@ -164,8 +162,8 @@ public record Operation(
     }
 
     /**
-     * With this idempotency key instead of a new one. To resolve an {@link OutcomeUnknownException}, use {@link #settling}, or
-     * repeat the write within {@link #REPEATABLE} after the first attempt.
+     * Returns a copy with this idempotency key instead of a new one. To resolve an {@link OutcomeUnknownException}, use {@link #settling},
+     * or repeat the write within {@link #REPEATABLE} after the first attempt.
      */
     public Operation idempotencyKey(String value) {
         return new Operation(method, path, headers, body, value, isWrite, timing);
@@ -188,12 +186,12 @@ public record Operation(
         return new Operation(method, path, headers, body, key, isWrite, timing.waiting(waitMs), isKeyNew);
     }
 
-    /** With this deadline instead of the client's default, in milliseconds. */
+    /** Returns a copy with this deadline instead of the client's default, in milliseconds. */
     public Operation withinMs(long ms) {
         return new Operation(method, path, headers, body, key, isWrite, timing.within(ms), isKeyNew);
     }
 
-    /** Without retries, for callers that need to know every failure. */
+    /** Returns a copy without retries, for callers that need to know every failure. */
     public Operation onlyOnce() {
         return new Operation(method, path, headers, body, key, isWrite, timing.onlyOnce(), isKeyNew);
     }

@@ -53,15 +53,15 @@ public final class Pending<T> {
      */
     public T await() throws InterruptedException {
         try {
-            // In Vert.x 5.2 a future that is complete does not look at the interrupt status.
+            // Check for an interrupt here, because Vert.x 5.2 does not if the future is already complete.
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             return future.await();
         } catch (Exception e) {
-            // Does nothing if the call has failed.
+            // Cancel the call. This does nothing if the call itself has failed.
             abandon.run();
-            // Vert.x throws it without declaring it.
+            // Vert.x throws InterruptedException without declaring it.
             if (e instanceof InterruptedException interrupted) {
                 throw interrupted;
             }
@@ -94,14 +94,14 @@ public final class Pending<T> {
         cancel.run();
     }
 
-    /** The same call with its result converted by {@code form}. */
-    public <R> Pending<R> map(Function<T, R> form) {
-        return new Pending<>(future.map(form), cancel, abandon);
+    /** Returns a view of this call whose result is converted by {@code converter}. */
+    public <R> Pending<R> map(Function<T, R> converter) {
+        return new Pending<>(future.map(converter), cancel, abandon);
     }
 
     /**
-     * The same call, for a result that must be released. {@code undo} gets it if it comes too late for {@link #await} or
-     * {@link #toCompletableFuture}.
+     * Returns a view of this call for a result that must be released, such as a lock. {@code undo} gets the result if it arrives after the
+     * caller of {@link #await} or {@link #toCompletableFuture} has given up.
      *
      * @hidden
      */

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class Session {
     private static final System.Logger LOG = PlainLog.of(Session.class);
 
-    /** How long the listeners wait for the cell's answer to closing. */
-    private static final long CLOSING_MS = 1_000;
+    /** How long a closing session waits for the cell's answer before it calls its listeners anyway. */
+    private static final long CLOSE_NOTIFY_TIMEOUT_MS = 1_000;
 
     private final LockServiceClient client;
     private final Loop loop;
@@ -60,15 +60,15 @@ public final class Session {
     private final Lease lease;
     private final KeepAlives keepAlives;
     private final SessionCalls calls;
-    private final SessionOptions.@Nullable Copies copies;
+    private final SessionOptions.@Nullable Copies cacheLimits;
     private final Listeners<SessionListener> listeners = new Listeners<>("a listener of a session");
     private final Map<Class<?>, Object> recipes = new ConcurrentHashMap<>();
-    private State told = State.SAFE;
-    private @Nullable SessionExpiredException reason;
-    private Future<Void> closed = Future.succeededFuture();
+    private State reportedState = State.SAFE;
+    private @Nullable SessionExpiredException endReason;
+    private Future<Void> closeResult = Future.succeededFuture();
 
     /** Why the last keep-alive failed; null if it did not. */
-    private @Nullable Throwable notRenewed;
+    private @Nullable Throwable lastKeepAliveFailure;
 
     private Loop.@Nullable Timer stateTimer;
     private long stateTimerNanos;
@@ -77,10 +77,10 @@ public final class Session {
     private final Set<SessionListener> listenersOfProgram = ConcurrentHashMap.newKeySet();
 
     /** When {@link #isSafe} returned false, by {@link Loop#nanoTime}; null if its latest answer was true. */
-    private volatile @Nullable Long toldUnsafeNanos;
+    private volatile @Nullable Long reportedUnsafeNanos;
 
     /** Work that may still use what the session holds. */
-    private final List<Future<?>> works = new ArrayList<>(0);
+    private final List<Future<?>> protectedWork = new ArrayList<>(0);
 
     private boolean isRenewed = true;
 
@@ -97,25 +97,26 @@ public final class Session {
         this.cell = Objects.requireNonNullElse(opened.cell(), "local");
         this.leaseMs = Objects.requireNonNullElse(opened.leaseMs(), options.leaseMs());
         this.graceMs = options.graceMs();
-        this.copies = options.copies();
-        this.calls = new SessionCalls(client.failover(), id, this::state, this::noticeEnd);
+        this.cacheLimits = options.copies();
+        this.calls = new SessionCalls(client.failover(), id, this::state, this::endIfExpired);
         this.lease =
                 new Lease(Lease.endNanos(firstSentNanos, leaseMs, driftPercent), loop.sleptNanos(), options.graceMs());
         this.keepAlives = new KeepAlives(client.failover(), id, leaseMs, lease, driftPercent, new Answers());
-        keepAlives.holdsUpWriters(copies != null);
+        keepAlives.holdsUpWriters(cacheLimits != null);
     }
 
     /** Starts renewing the lease. Called before any other call in the session. */
     void begin() {
-        if (copies != null) {
-            // The cache is created at its first use, but must know every change that the session has made before.
+        if (cacheLimits != null) {
+            // Track the session's writes from the start. The cache is created only at its first use, but must know all
+            // earlier writes.
             guardWrites(recipe(OwnWrites.class, ignored -> new OwnWrites(cell)));
         }
         keepAlives.start();
-        look();
+        checkLease();
     }
 
-    /** What a program can rely on (Burrows, section 2.8). */
+    /** The state of a session, which says whether the program can rely on its locks (Burrows, section 2.8). */
     public enum State {
         /** The lease is valid: the session's locks are held. */
         SAFE,
@@ -171,17 +172,18 @@ public final class Session {
     /** Whether the session's locks are certainly held at this moment. */
     public boolean isSafe() {
         boolean isSafe = state() == State.SAFE;
-        toldUnsafeNanos = isSafe ? null : loop.nanoTime();
+        reportedUnsafeNanos = isSafe ? null : loop.nanoTime();
         return isSafe;
     }
 
     /**
-     * Whether the program knows that it may have lost what it has held since {@code sinceNanos}, or has closed the session itself.
+     * Whether the program would know of a loss since {@code sinceNanos}: it has closed the session, has a listener on it, or was told by
+     * {@link #isSafe} that the session is not safe.
      *
      * @hidden
      */
     public boolean isLossKnown(long sinceNanos) {
-        Long toldNanos = toldUnsafeNanos;
+        Long toldNanos = reportedUnsafeNanos;
         return isClosedHere || !listenersOfProgram.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
     }
 
@@ -202,23 +204,23 @@ public final class Session {
     }
 
     /**
-     * The same for the client's own listeners, which tell the program nothing.
+     * Same as {@link #addListener}, for the client's internal listeners. Such a listener does not count as the program noticing a loss.
      *
      * @hidden
      */
     public void addOwnListener(SessionListener listener) {
         loop.execute(() -> {
-            if (told != State.EXPIRED) {
+            if (reportedState != State.EXPIRED) {
                 listeners.add(listener);
             } else {
-                listeners.tell(listener, each -> each.expired(this, ended()));
+                listeners.tell(listener, each -> each.expired(this, endException()));
             }
         });
     }
 
     /** Removes a listener. */
     public void removeListener(SessionListener listener) {
-        // Otherwise the listener has already told the program.
+        // If the session is not safe, keep the record of the listener, because it has already told the program.
         if (state() == State.SAFE) {
             listenersOfProgram.remove(listener);
         }
@@ -241,9 +243,10 @@ public final class Session {
         Future<Response> done = loop.call(() -> {
             if (state() == State.EXPIRED) {
                 // The session has ended by the clock, but no timer has noticed that yet.
-                look();
+                checkLease();
             }
-            return client.refusedFences().watch(operation, reason != null ? Future.failedFuture(reason) : call.start());
+            return client.refusedFences()
+                    .watch(operation, endReason != null ? Future.failedFuture(endReason) : call.start());
         });
         return new Pending<>(done, () -> loop.execute(call::cancel));
     }
@@ -259,7 +262,7 @@ public final class Session {
 
     /** The limits of this session's cache; null if it has none. */
     public SessionOptions.@Nullable Copies copies() {
-        return copies;
+        return cacheLimits;
     }
 
     /** Sets the guard to call before each operation in this session. Must be called on the loop. */
@@ -275,7 +278,7 @@ public final class Session {
      * @return completes when the cell has ended the session. Fails if it has not by the deadline of a call; the client then retries until the session has ended with its lease
      */
     public Future<Void> shutdown() {
-        return loop.call(this::closedInOrder);
+        return loop.call(this::closeInOrder);
     }
 
     /**
@@ -284,45 +287,46 @@ public final class Session {
      * @return the future of {@link #shutdown}
      */
     public Future<Void> close() {
-        Future<Void> down = shutdown();
-        client.closing().close("session " + clientName, this::closedInOrder);
-        return down;
+        Future<Void> shutdownResult = shutdown();
+        client.closing().close("session " + clientName, this::closeInOrder);
+        return shutdownResult;
     }
 
-    private Future<Void> closedInOrder() {
-        if (reason == null) {
-            SessionExpiredException why =
+    private Future<Void> closeInOrder() {
+        if (endReason == null) {
+            SessionExpiredException cause =
                     new SessionExpiredException(SessionExpiredException.CLOSED, "this program closed session " + id);
             Promise<Void> done = Promise.promise();
-            closed = done.future();
+            closeResult = done.future();
             isClosedHere = true;
-            isOverFor(why);
-            client.awaitAtClose(closed);
-            Future<Void> ended = hasWork() ? runOut() : endInTheCell();
+            markEnded(cause);
+            client.awaitAtClose(closeResult);
+            Future<Void> ended = hasWork() ? warnOfUnfinishedWork() : endInTheCell();
             // The request to the cell comes first, because a listener may hang or end the process.
-            loop.within(CLOSING_MS, ended).onComplete(ignored -> {
-                tellEnd(why);
+            loop.within(CLOSE_NOTIFY_TIMEOUT_MS, ended).onComplete(ignored -> {
+                notifyEnded(cause);
                 ended.onComplete(done);
             });
         }
-        return closed;
+        return closeResult;
     }
 
     /**
-     * Until {@code work} is complete, closing this session releases nothing: the lease runs out instead. A client that closes renews the
-     * lease meanwhile, up to its operation timeout. Thread-safe.
+     * Keeps the session's locks from being released while {@code work} runs: if the session is closed before, its lease is left to run out.
+     * A client that closes renews the lease meanwhile, up to its operation timeout. Thread-safe.
      *
      * @hidden
      */
     public void protect(Future<?> work) {
         loop.execute(() -> {
-            works.removeIf(Future::isComplete);
-            works.add(work);
+            protectedWork.removeIf(Future::isComplete);
+            protectedWork.add(work);
         });
     }
 
     /**
-     * Closing this session releases nothing from now on, because work that does not end may use it. Thread-safe.
+     * Makes a later close leave the session to expire instead of releasing its locks, because work that does not stop may still use them.
+     * Thread-safe.
      *
      * @hidden
      */
@@ -331,10 +335,10 @@ public final class Session {
     }
 
     boolean hasWork() {
-        return works.stream().anyMatch(work -> !work.isComplete());
+        return protectedWork.stream().anyMatch(work -> !work.isComplete());
     }
 
-    private Future<Void> runOut() {
+    private Future<Void> warnOfUnfinishedWork() {
         LOG.log(
                 System.Logger.Level.WARNING,
                 "work under a lock of session " + clientName
@@ -379,7 +383,7 @@ public final class Session {
     }
 
     /**
-     * Whether {@link #stopRenewal} was not called. On the loop.
+     * Whether the lease is still being renewed, which it is until {@link #stopRenewal}. Call it on the client's loop.
      *
      * @hidden
      */
@@ -387,9 +391,9 @@ public final class Session {
         return isRenewed;
     }
 
-    /** The instance of a recipe that belongs to this session, created by {@code make} at the first call. Thread-safe. */
-    public <T> T recipe(Class<T> type, Function<Session, T> make) {
-        return type.cast(recipes.computeIfAbsent(type, ignored -> make.apply(this)));
+    /** The instance of a recipe that belongs to this session, created by {@code factory} at the first call. Thread-safe. */
+    public <T> T recipe(Class<T> type, Function<Session, T> factory) {
+        return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
     }
 
     @Override
@@ -397,7 +401,7 @@ public final class Session {
         return "session " + clientName + " (" + state() + ")";
     }
 
-    private void noticeEnd(Throwable failure) {
+    private void endIfExpired(Throwable failure) {
         if (failure instanceof SessionExpiredException expired) {
             end(expired);
         }
@@ -406,11 +410,11 @@ public final class Session {
     private final class Answers implements KeepAlives.Answers {
         @Override
         public void renewed(long endNanos) {
-            look();
-            if (reason == null) {
-                notRenewed = null;
+            checkLease();
+            if (endReason == null) {
+                lastKeepAliveFailure = null;
                 lease.extendTo(endNanos, loop.sleptNanos());
-                look();
+                checkLease();
                 listeners.tellAll(listener -> listener.renewed(Session.this));
             }
         }
@@ -423,12 +427,12 @@ public final class Session {
 
         @Override
         public void failed(Throwable failure) {
-            notRenewed = failure;
+            lastKeepAliveFailure = failure;
             if (Finality.of(failure) != Finality.UNANSWERED) {
                 client.retries().report(LOG, "session " + clientName + " is not renewed", failure, 1);
             }
-            noticeEnd(failure);
-            look();
+            endIfExpired(failure);
+            checkLease();
         }
     }
 
@@ -436,13 +440,13 @@ public final class Session {
      * Compares the clock with the state that was last reported, and calls the listeners for every change since, without
      * skipping a state.
      */
-    void look() {
-        if (reason != null) {
+    void checkLease() {
+        if (endReason != null) {
             return;
         }
         State now = state();
-        if (told == State.SAFE && now != State.SAFE) {
-            told = State.JEOPARDY;
+        if (reportedState == State.SAFE && now != State.SAFE) {
+            reportedState = State.JEOPARDY;
             listeners.tellAll(listener -> listener.jeopardy(this));
         }
         if (now == State.EXPIRED) {
@@ -450,9 +454,9 @@ public final class Session {
                     SessionExpiredException.EXPIRED,
                     "no keep-alive of session " + id + " was answered before its lease and the grace period ended"
                             + whyNotRenewed()));
-        } else if (told == State.JEOPARDY && now == State.SAFE) {
-            told = State.SAFE;
-            client.lookBy(lease.endNanos());
+        } else if (reportedState == State.JEOPARDY && now == State.SAFE) {
+            reportedState = State.SAFE;
+            client.scheduleLeaseCheck(lease.endNanos());
             listeners.tellAll(listener -> listener.safe(this));
             calls.safe();
         }
@@ -461,9 +465,9 @@ public final class Session {
 
     private String whyNotRenewed() {
         String identity = client.retries().becauseOfIdentity();
-        return notRenewed == null || !identity.isEmpty()
+        return lastKeepAliveFailure == null || !identity.isEmpty()
                 ? identity
-                : "; the last one failed: " + notRenewed.getMessage();
+                : "; the last one failed: " + lastKeepAliveFailure.getMessage();
     }
 
     /** When the session will be in jeopardy if it is not renewed, by {@link Loop#elapsedNanos}. */
@@ -475,51 +479,50 @@ public final class Session {
         long nowNanos = loop.nanoTime();
         long nanos = lease.nextChangeNanos(nowNanos, loop.sleptNanos());
         if (stateTimer != null) {
-            if (reason == null && stateTimerNanos - nowNanos <= nanos) {
-                // Each keep-alive postpones the change. A timer that is early costs less than one that is set again
-                // each time.
+            if (endReason == null && stateTimerNanos - nowNanos <= nanos) {
+                // Keep a timer that fires too early. That costs less than setting a new one after each keep-alive.
                 return;
             }
             stateTimer.cancel();
             stateTimer = null;
         }
-        if (reason == null) {
+        if (endReason == null) {
             stateTimerNanos = nowNanos + nanos;
-            stateTimer = loop.after(Loop.ceilMs(nanos), this::timeHasCome);
+            stateTimer = loop.after(Loop.ceilMs(nanos), this::onStateTimer);
         }
     }
 
-    private void timeHasCome() {
+    private void onStateTimer() {
         stateTimer = null;
-        look();
+        checkLease();
     }
 
-    private void end(SessionExpiredException why) {
-        if (reason != null) {
+    private void end(SessionExpiredException cause) {
+        if (endReason != null) {
             return;
         }
-        isOverFor(why);
-        tellEnd(why);
+        markEnded(cause);
+        notifyEnded(cause);
     }
 
-    private void isOverFor(SessionExpiredException why) {
-        reason = why;
+    private void markEnded(SessionExpiredException cause) {
+        endReason = cause;
         lease.end();
         keepAlives.stop();
         armTimer();
-        client.ended(this, why.closedHere());
+        client.ended(this, cause.closedHere());
     }
 
-    private void tellEnd(SessionExpiredException why) {
-        told = State.EXPIRED;
-        listeners.tellAll(listener -> listener.expired(this, why));
+    private void notifyEnded(SessionExpiredException cause) {
+        reportedState = State.EXPIRED;
+        listeners.tellAll(listener -> listener.expired(this, cause));
         listeners.clear();
-        calls.ended(why);
+        calls.ended(cause);
     }
 
-    private SessionExpiredException ended() {
-        return reason == null
+    private SessionExpiredException endException() {
+        return endReason == null
                 ? new SessionExpiredException(SessionExpiredException.EXPIRED, "session " + id + " has ended")
-                : reason;
+                : endReason;
     }
 }

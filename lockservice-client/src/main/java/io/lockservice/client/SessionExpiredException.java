@@ -30,7 +30,8 @@ public final class SessionExpiredException extends LockServiceException {
     }
 
     /**
-     * The same end, for a write that was executed before it.
+     * Returns a copy for a write that was executed before the session ended. The copy adds {@code more} to the detail, and reports an
+     * unknown outcome.
      *
      * @hidden
      */

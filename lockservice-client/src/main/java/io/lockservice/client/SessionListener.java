@@ -45,7 +45,7 @@ public interface SessionListener {
             long time,
             String principal,
             String client) {
-        /** An event without a time and names. */
+        /** Creates an event without a time, a principal and a client name. */
         public Event(
                 long seq,
                 String type,

@@ -28,7 +28,7 @@ public record SessionOptions(
     private static final long DEFAULT_LEASE_MS = 12_000;
     private static final long DEFAULT_GRACE_MS = 45_000;
     private static final long MAX_CACHING_LEASE_MS = 60_000;
-    private static final Copies DEFAULT_COPIES = new Copies(5_000, 16L << 20);
+    private static final Copies DEFAULT_CACHE_LIMITS = new Copies(5_000, 16L << 20);
 
     /**
      * The limits of a session's cache (Burrows, section 2.7). Above either limit, the least recently used entries are evicted.
@@ -82,38 +82,38 @@ public record SessionOptions(
      */
     public static SessionOptions describedBy(String text) {
         int chars = text.codePointCount(0, text.length());
-        int spare = Math.max(0, chars - Request.OpenSession.MAX_CLIENT_CHARS);
-        return named(text.substring(text.offsetByCodePoints(0, spare)));
+        int excessChars = Math.max(0, chars - Request.OpenSession.MAX_CLIENT_CHARS);
+        return named(text.substring(text.offsetByCodePoints(0, excessChars)));
     }
 
-    /** With another lease, in milliseconds. */
+    /** Returns a copy with another lease, in milliseconds. */
     public SessionOptions withLeaseMs(long value) {
         return new SessionOptions(clientName, value, metadata, graceMs, copies);
     }
 
-    /** With another grace period, in milliseconds. */
+    /** Returns a copy with another grace period, in milliseconds. */
     public SessionOptions withGraceMs(long value) {
         return new SessionOptions(clientName, leaseMs, metadata, value, copies);
     }
 
-    /** With other metadata. */
+    /** Returns a copy with other metadata. */
     public SessionOptions withMetadata(Map<String, String> value) {
         return new SessionOptions(clientName, leaseMs, value, graceMs, copies);
     }
 
     /**
-     * With a cache of up to 5,000 entries and 16 MiB. Repeated reads are then answered locally, and are never stale. The cache has
-     * contents, stats, lists of children, and the absence of a node.
+     * Returns a copy with a cache of up to 5,000 entries and 16 MiB. Repeated reads are then answered locally, and are never stale. The
+     * cache has contents, stats, lists of children, and the absence of a node.
      *
-     * <p>The cell counts an evicted entry until its node changes. Beyond its limit of 10,000, reads go to the cell. A session does
-     * not cache a node that it is changing or whose lock it waits for, nor the directories above. If that call is cancelled or its
-     * outcome is unknown, this lasts until {@code settling} finds the outcome, or else for good.
+     * <p>The cell counts an evicted entry until its node changes. Beyond its limit of 10,000, reads go to the cell. A session does not
+     * cache a node that it is changing or whose lock it waits for, nor the directories above. If that call is cancelled or its outcome is
+     * unknown, the node stays uncached until {@link Operation#settling} finds the outcome, or else for the rest of the session.
      */
     public SessionOptions withCache() {
-        return withCache(DEFAULT_COPIES);
+        return withCache(DEFAULT_CACHE_LIMITS);
     }
 
-    /** With a cache within these limits. */
+    /** Returns a copy with a cache within these limits. */
     public SessionOptions withCache(Copies value) {
         return new SessionOptions(clientName, leaseMs, metadata, graceMs, value);
     }

@@ -1,8 +1,9 @@
 /**
- * The Java client: the client and its sessions, their options, listeners and exceptions, and what recipes build on.
+ * The entry point of the full Java client: the client and its sessions, with their options, listeners and exceptions. The recipes build on
+ * these classes.
  *
- * <p>Only what users call belongs here. How calls are retried and sessions are renewed is in {@code client.engine}. Locks,
- * elections and other recipes have their own packages.
+ * <p>Only what users call belongs here. How calls are retried and sessions are renewed is in {@code client.engine}. Locks, elections and
+ * other recipes have their own packages.
  */
 @NullMarked
 package io.lockservice.client;

@@ -5,12 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds lines in an ACL file that do not mean what their author intended. */
 public final class AclLine {
-    /** What people write to mean several principals, all of them, or a comment; and what is left of text in another encoding. */
+    /**
+     * Matches typical mistakes in a line: list separators, wildcards, comment markers, and characters that a wrong encoding leaves behind.
+     */
     private static final Pattern MISTAKE = Pattern.compile("[,;*\\x{FEFF}\\x{FFFD}]|(^|\\s)(#|//)");
 
     private AclLine() {}
 
-    /** What is wrong with {@code line}, or null if nothing is. The text continues a sentence that begins with the line. */
+    /** Returns what is wrong with {@code line}, or null if nothing is. The text is meant to follow the quoted line in a message. */
     public static @Nullable String problem(String line) {
         if (line.equals(ClientCall.ANONYMOUS)) {
             return null;

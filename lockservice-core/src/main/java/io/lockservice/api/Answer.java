@@ -1,7 +1,7 @@
 package io.lockservice.api;
 
 /**
- * A reply with the values for the headers that every reply has.
+ * A reply, together with the revision, epoch and replica ids that go into its HTTP headers.
  *
  * @param reply the reply
  * @param revision the cell's revision that the reply reflects
@@ -10,7 +10,7 @@ package io.lockservice.api;
  * @param leader replica id of the leader, or 0 if unknown
  */
 public record Answer(Reply reply, long revision, long epoch, int replica, int leader) {
-    /** The same answer with another reply. */
+    /** Returns a copy of this answer with another reply. */
     public Answer saying(Reply other) {
         return new Answer(other, revision, epoch, replica, leader);
     }

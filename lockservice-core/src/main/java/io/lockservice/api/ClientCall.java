@@ -28,7 +28,7 @@ public record ClientCall(
     public static final String ANONYMOUS = "anonymous";
 
     /**
-     * A replica that reads its own state, which may read everything. No client can have this principal, as it contains
+     * The principal under which a replica reads its own state. It may read everything. No client can have this principal, as it contains
      * spaces.
      */
     public static final String REPLICA = "the replica itself";
@@ -37,7 +37,7 @@ public record ClientCall(
      * The prefix that marks a principal as an operator, to whom no ACL applies. No client can have a principal with this
      * prefix.
      */
-    private static final String OPERATOR = "the operator ";
+    private static final String OPERATOR_PREFIX = "the operator ";
 
     /** A call that belongs to no trace. */
     public ClientCall(
@@ -51,7 +51,7 @@ public record ClientCall(
         this(request, principal, session, idempotency, sequencer, handle, actor, null);
     }
 
-    /** A call of a session that is a single actor. */
+    /** Creates a call without an actor, so deadlock detection treats its whole session as one actor. */
     public ClientCall(
             Request request,
             String principal,
@@ -74,17 +74,17 @@ public record ClientCall(
 
     /** The principal of a call by an operator, to whom no ACL applies. */
     public static String operator(String name) {
-        return OPERATOR + name;
+        return OPERATOR_PREFIX + name;
     }
 
     /** Whether {@link #operator} made the principal. */
     public static boolean isOperator(String principal) {
-        return principal.startsWith(OPERATOR);
+        return principal.startsWith(OPERATOR_PREFIX);
     }
 
-    /** The name of a caller, which is the principal itself unless it is an operator. */
+    /** Returns the caller's name: the principal without the prefix that marks an operator. */
     public static String nameOf(String principal) {
-        return isOperator(principal) ? principal.substring(OPERATOR.length()) : principal;
+        return isOperator(principal) ? principal.substring(OPERATOR_PREFIX.length()) : principal;
     }
 
     /** A plain call, without session, idempotency key and sequencer. */
@@ -112,22 +112,22 @@ public record ClientCall(
                 : this;
     }
 
-    /** The same call, made by an actor of its session. */
-    public ClientCall by(String who) {
-        return new ClientCall(request, principal, session, idempotency, sequencer, handle, who, trace);
+    /** Returns a copy of this call with {@code newActor} as its actor. */
+    public ClientCall by(String newActor) {
+        return new ClientCall(request, principal, session, idempotency, sequencer, handle, newActor, trace);
     }
 
-    /** The same call as part of a trace, or of none if {@code id} is null. */
+    /** Returns a copy of this call that belongs to the trace {@code id}, or to no trace if {@code id} is null. */
     public ClientCall in(@Nullable TraceId id) {
         return new ClientCall(request, principal, session, idempotency, sequencer, handle, actor, id);
     }
 
-    /** See {@link Idempotency#forget}. */
+    /** Returns an earlier idempotency key whose outcome the cell may drop, or null. See {@link Idempotency#forget}. */
     public @Nullable String keyToForget() {
         return idempotency == null ? null : idempotency.forget();
     }
 
-    /** The same call with another {@link #keyToForget}. Only a call with an idempotency key can have one. */
+    /** Returns a copy of this call with another {@link #keyToForget}. Only a call with an idempotency key can have one. */
     public ClientCall forgetting(@Nullable String key) {
         if (idempotency == null || Objects.equals(key, idempotency.forget())) {
             return this;
@@ -147,7 +147,7 @@ public record ClientCall(
      */
     public record Idempotency(
             String key, long fingerprint, @Nullable String forget) {
-        /** A key that lets the cell forget no other one. */
+        /** Creates a key that names no earlier key to forget. */
         public Idempotency(String key, long fingerprint) {
             this(key, fingerprint, null);
         }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param mustExist the node must exist, in any version ({@code If-Match: *})
  */
 public record Condition(java.util.@Nullable List<Version> match, boolean mustBeAbsent, boolean mustExist) {
-    /** Nothing is required. */
+    /** The condition that always holds. */
     public static final Condition NONE = new Condition(null, false, false);
 
-    /** The two numbers of an entity tag. */
+    /** The version of a file, as its HTTP {@code ETag} has it: the node's instance and its content generation. */
     public record Version(long instance, long contentGeneration) {}
 }

@@ -10,61 +10,67 @@ public final class Content {
     public static final Content EMPTY = new Content(new byte[0]);
 
     /** The most bytes that ZooKeeper takes in a request by default. */
-    private static final int ZNODE_BYTES = 1 << 20;
+    private static final int MAX_ZNODE_BYTES = 1 << 20;
 
-    /** See {@link Pieces}. */
-    private final Object kept;
+    /** The bytes, as one {@code byte[]} or split into a {@code byte[][]}. See {@link Pieces}. */
+    private final Object storage;
 
     /** Content made of {@code bytes}, which the caller must not change afterwards. */
     public Content(byte[] bytes) {
-        this.kept = bytes;
+        this.storage = bytes;
     }
 
-    private Content(Object kept) {
-        this.kept = kept;
+    private Content(Object storage) {
+        this.storage = storage;
     }
 
-    /** Content that may stay in the state. If it is long, each call of {@link #bytes} makes a copy. */
+    /**
+     * Creates content for storage in the replicated state. Long content is split into {@link Pieces}, and each call of {@link #bytes} then
+     * makes a copy.
+     */
     public static Content inPieces(byte[] bytes) {
         return new Content(Pieces.of(bytes));
     }
 
-    /** The most bytes that the file {@code name} can get in a cell whose {@code files.maxContentBytes} is {@code configured}. */
+    /**
+     * Returns the maximum size of the file {@code name}, in bytes. {@code configured} is the cell's {@code files.maxContentBytes}; a znode
+     * may always have 1 MiB.
+     */
     public static int limitFor(Name name, int configured) {
-        return name.isIn(Name.ZNODES) ? Math.max(ZNODE_BYTES, configured) : configured;
+        return name.isIn(Name.ZNODES) ? Math.max(MAX_ZNODE_BYTES, configured) : configured;
     }
 
-    /** Same as {@link #limitFor}, for a write over HTTP. A znode gets no more than {@code http.maxBodyBytes} there. */
+    /** Same as {@link #limitFor}, for a write over HTTP. There, {@code http.maxBodyBytes} caps the larger limit of a znode. */
     public static int limitInBody(Name name, int configured, int maxBodyBytes) {
         return Math.max(configured, Math.min(maxBodyBytes, limitFor(name, configured)));
     }
 
     /** The bytes; callers must not change them. */
     public byte[] bytes() {
-        return Pieces.joined(kept);
+        return Pieces.joined(storage);
     }
 
     /** Passes the bytes to {@code action} in order, without a copy. It must not change them. */
     public void forEachPiece(Consumer<byte[]> action) {
-        Pieces.forEach(kept, action);
+        Pieces.forEach(storage, action);
     }
 
-    /** Whether both use the same memory. */
+    /** Whether this content and {@code other} are backed by the same array. */
     public boolean sharesBytesWith(Content other) {
-        return kept.equals(other.kept);
+        return storage.equals(other.storage);
     }
 
     /** The length in bytes. */
     public int length() {
-        return Pieces.length(kept);
+        return Pieces.length(storage);
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof Content content
                 && length() == content.length()
-                && (kept.getClass() == content.kept.getClass()
-                        ? Objects.deepEquals(kept, content.kept)
+                && (storage.getClass() == content.storage.getClass()
+                        ? Objects.deepEquals(storage, content.storage)
                         : Arrays.equals(bytes(), content.bytes()));
     }
 

@@ -1,6 +1,6 @@
 package io.lockservice.api;
 
-/** What a health check over HTTP accepts, whether the cell runs it or a program. */
+/** Decides which HTTP replies pass a health check. The cell's checks and those that a program runs share this rule. */
 public final class HealthyReply {
     private HealthyReply() {}
 

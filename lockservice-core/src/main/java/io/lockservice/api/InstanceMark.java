@@ -4,11 +4,12 @@ import io.lockservice.text.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file beside an instance of a service, with something that its program must not overwrite, or its callers must not see. Its name is a prefix
- * and the id of the instance. So it has the ACLs of the service, and it stays when the program registers again.
+ * The kinds of marks of a service instance. A mark is a file next to the instance's file, for data that the instance's program must not
+ * overwrite, or that its callers must not see. The mark's name is a prefix followed by the instance's id. So a mark has the ACLs of the
+ * service, and stays when the program registers again.
  */
 public enum InstanceMark {
-    /** An operator or its team has drained the instance. */
+    /** Marks an instance that an operator or the service's team has drained. */
     DRAIN(".drain:"),
 
     /** The result of the cell's health checks. */
@@ -36,7 +37,7 @@ public enum InstanceMark {
         return null;
     }
 
-    /** Whether a node of this name is a drain or a result, or would put a directory in the place of one. */
+    /** Whether {@code name} is reserved: it is the name of a {@link #DRAIN} or {@link #CHECK} mark, or is below such a name. */
     public static boolean reserves(Name name) {
         Name at = name.isIn("services") ? name : null;
         while (at != null && at.depth() > INSTANCE_DEPTH) {
@@ -46,12 +47,15 @@ public enum InstanceMark {
         return mark == DRAIN || mark == CHECK;
     }
 
-    /** Whether the instance's id leaves room for the prefix. */
+    /** Whether the prefix and the instance's id together fit into one component of a name. */
     public boolean fitsBeside(Name instance) {
         return Utf8.length(prefix + instance.leaf()) <= Name.MAX_COMPONENT_BYTES;
     }
 
-    /** The name of this mark of an instance. It is valid only if the mark {@link #fitsBeside fits}. */
+    /**
+     * Returns the name of the file that holds this kind of mark for {@code instance}. It is valid only if the mark
+     * {@link #fitsBeside fits}.
+     */
     public Name beside(Name instance) {
         return sibling(instance, prefix + instance.leaf());
     }

@@ -20,8 +20,8 @@ public record Name(String path) implements Comparable<Name> {
     public static final int MAX_COMPONENT_BYTES = 255;
 
     /**
-     * The node in the cell's root that is the znode {@code /}. ZooKeeper has no limits for its paths, so the names below this node can be
-     * {@linkplain #isLong long}.
+     * The name of the top-level node that holds all znodes. ZooKeeper clients see it as {@code /}. ZooKeeper has no limits for its paths,
+     * so the names below this node can be {@linkplain #isLong long}.
      */
     public static final String ZNODES = "zookeeper";
 
@@ -33,7 +33,7 @@ public record Name(String path) implements Comparable<Name> {
 
     private static final String LOCAL = "local";
 
-    /** Where the cell begins, after {@code /ls/}. */
+    /** The index in a path at which the cell's name begins, after {@code /ls/}. */
     private static final int CELL_START = 4;
 
     /** The most bytes of UTF-8 for one {@code char}. A pair of surrogates has four bytes. */
@@ -51,13 +51,13 @@ public record Name(String path) implements Comparable<Name> {
      */
     public static Name parse(String text, String cell) {
         if (!text.startsWith("/ls/")) {
-            throw bad("a name starts with /ls/<cell>; this is '" + shorten(text) + "'");
+            throw badName("a name starts with /ls/<cell>; this is '" + shorten(text) + "'");
         }
         boolean isZnode = isIn(text, ZNODES);
         int components = countComponents(text);
-        int mostComponents = isZnode ? MAX_ZNODE_COMPONENTS : MAX_COMPONENTS;
-        if (components > mostComponents) {
-            throw bad("a name has at most " + mostComponents + " components; this has " + components);
+        int maxComponents = isZnode ? MAX_ZNODE_COMPONENTS : MAX_COMPONENTS;
+        if (components > maxComponents) {
+            throw badName("a name has at most " + maxComponents + " components; this has " + components);
         }
         for (int start = 1; start <= text.length(); start = endOfComponent(text, start) + 1) {
             checkComponent(text, start, endOfComponent(text, start), isZnode);
@@ -71,15 +71,18 @@ public record Name(String path) implements Comparable<Name> {
                             + "'; ask that cell");
         }
         String path = isRealName ? text : "/ls/" + cell + text.substring(cellEnd);
-        int mostBytes = isZnode ? MAX_ZNODE_BYTES : MAX_BYTES;
-        if (exceeds(path, 0, path.length(), mostBytes)) {
-            throw bad("a name has at most " + mostBytes + " bytes; this has " + Utf8.length(path));
+        int maxBytes = isZnode ? MAX_ZNODE_BYTES : MAX_BYTES;
+        if (exceedsBytes(path, 0, path.length(), maxBytes)) {
+            throw badName("a name has at most " + maxBytes + " bytes; this has " + Utf8.length(path));
         }
         return new Name(path);
     }
 
-    /** Whether the part of {@code text} from {@code start} to {@code end} has more than {@code bytes}. Copies only in case of doubt. */
-    private static boolean exceeds(String text, int start, int end, int bytes) {
+    /**
+     * Whether the part of {@code text} from {@code start} to {@code end} has more than {@code bytes}. Counts the bytes of UTF-8 only if the
+     * number of characters does not decide it.
+     */
+    private static boolean exceedsBytes(String text, int start, int end, int bytes) {
         int chars = end - start;
         return chars > bytes || (chars * MAX_CHAR_BYTES > bytes && Utf8.length(text.substring(start, end)) > bytes);
     }
@@ -108,30 +111,30 @@ public record Name(String path) implements Comparable<Name> {
         checkComponent(component, 0, component.length(), false);
     }
 
-    /** Checks the part of {@code text} from {@code start} to {@code end} without copying it: every command has names. */
+    /** Checks the component of {@code text} from {@code start} to {@code end}. It avoids a copy, because this runs for every command. */
     private static void checkComponent(String text, int start, int end, boolean isZnode) {
         if (start == end) {
-            throw bad("a name has no empty components and no slash at its end");
+            throw badName("a name has no empty components and no slash at its end");
         }
         if (text.charAt(start) == '.' && (end - start == 1 || (end - start == 2 && text.charAt(start + 1) == '.'))) {
-            throw bad("'.' and '..' are not components of a name");
+            throw badName("'.' and '..' are not components of a name");
         }
         int codePoint;
         for (int i = start; i < end; i += Character.charCount(codePoint)) {
             codePoint = text.codePointAt(i);
-            if (isControlOrBroken(codePoint)) {
-                throw bad("a name has no control characters and is valid UTF-8");
+            if (isControlOrLoneSurrogate(codePoint)) {
+                throw badName("a name has no control characters and is valid UTF-8");
             }
         }
-        if (!isZnode && exceeds(text, start, end, MAX_COMPONENT_BYTES)) {
-            throw bad("a component has at most " + MAX_COMPONENT_BYTES + " bytes; this has "
+        if (!isZnode && exceedsBytes(text, start, end, MAX_COMPONENT_BYTES)) {
+            throw badName("a component has at most " + MAX_COMPONENT_BYTES + " bytes; this has "
                     + Utf8.length(text.substring(start, end)));
         }
     }
 
     /**
-     * Whether this is a name below {@link #ZNODES} that would be too long or too deep elsewhere. Such a node has no lock, handle, rule or
-     * cache entry. It is no ephemeral directory, and is not made as a missing parent.
+     * Whether this is a name below {@link #ZNODES} that would be too long or too deep elsewhere. Such a node cannot have a lock, handle,
+     * rule or cache entry. It cannot be an ephemeral directory, and is never created as a missing parent.
      */
     public boolean isLong() {
         if (!isIn(ZNODES)) {
@@ -140,11 +143,11 @@ public record Name(String path) implements Comparable<Name> {
         int components = 0;
         for (int start = 1; start <= path.length(); start = endOfComponent(path, start) + 1) {
             if (++components > MAX_COMPONENTS
-                    || exceeds(path, start, endOfComponent(path, start), MAX_COMPONENT_BYTES)) {
+                    || exceedsBytes(path, start, endOfComponent(path, start), MAX_COMPONENT_BYTES)) {
                 return true;
             }
         }
-        return exceeds(path, 0, path.length(), MAX_BYTES);
+        return exceedsBytes(path, 0, path.length(), MAX_BYTES);
     }
 
     /** The name of the parent node, or null for the cell's root. */
@@ -154,8 +157,9 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /**
-     * The nearest node above that has at most {@link #MAX_COMPONENTS}, or null for the cell's root. A walk up by {@link #parent} copies a
-     * deep name a thousand times, which is in vain if it looks for what no {@linkplain #isLong long} name has.
+     * Returns the nearest ancestor that has at most {@link #MAX_COMPONENTS} components, or null for the cell's root. Use it to search the
+     * ancestors for something that {@linkplain #isLong long} names cannot have: {@link #parent} would copy a deep name up to a thousand
+     * times.
      */
     public @Nullable Name shallowParent() {
         int slash = 0;
@@ -180,7 +184,7 @@ public record Name(String path) implements Comparable<Name> {
         return countComponents(path) - 2;
     }
 
-    /** Whether this is the node {@code top} in the root, or below it. */
+    /** Whether this name is {@code /ls/<cell>/<top>}, or is below that node. */
     public boolean isIn(String top) {
         return isIn(path, top);
     }
@@ -197,7 +201,10 @@ public record Name(String path) implements Comparable<Name> {
                 && other.path.charAt(path.length()) == '/';
     }
 
-    /** Written out, like {@link #hashCode}, because every command looks up names, also before they are compiled. */
+    /**
+     * Compares the paths. This method and {@link #hashCode} are written by hand, because a record's generated ones are slow until the JIT
+     * has compiled them, and every command looks up names.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Name name && path.equals(name.path);
@@ -215,7 +222,7 @@ public record Name(String path) implements Comparable<Name> {
             char left = path.charAt(i);
             char right = other.path.charAt(i);
             if (left != right) {
-                return rank(left) - rank(right);
+                return sortRank(left) - sortRank(right);
             }
         }
         return path.length() - other.path.length();
@@ -227,11 +234,11 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /** Sorts surrogates after all other characters, as in UTF-8. */
-    private static int rank(char c) {
+    private static int sortRank(char c) {
         return Character.isSurrogate(c) ? c + 0x10000 : c;
     }
 
-    private static boolean isControlOrBroken(int codePoint) {
+    private static boolean isControlOrLoneSurrogate(int codePoint) {
         return Character.isISOControl(codePoint) || (codePoint >= 0xD800 && codePoint <= 0xDFFF);
     }
 
@@ -239,7 +246,7 @@ public record Name(String path) implements Comparable<Name> {
         return text.length() <= 60 ? text : text.substring(0, 60) + "...";
     }
 
-    private static ProblemException bad(String detail) {
+    private static ProblemException badName(String detail) {
         return new ProblemException(ProblemCode.BAD_NAME, detail);
     }
 }

@@ -20,7 +20,10 @@ public record NamedAcls(
     /** The directory in the root that has the ACL files. */
     public static final String DIRECTORY = "acl";
 
-    /** The ACLs for which a name stands with strict ACLs, unless it has a file of its own: {@code a,b} for {@code a} and {@code b}. */
+    /**
+     * Splits a combined ACL name such as {@code a,b} into {@code a} and {@code b}. With strict ACLs, a combined name stands for its parts,
+     * unless it has an ACL file of its own.
+     */
     public static List<String> partsOf(String acl) {
         return Arrays.stream(acl.split(",", -1)).map(String::strip).toList();
     }

@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /** The kind of a node. Every node also has a lock. */
 public enum NodeKind {
-    /** Has content. Only locks can be below it. */
+    /** A node with content. Its children can only be lock nodes, or files that {@link Request.CreateFile} has created. */
     FILE,
-    /** Has children, no content. */
+    /** A node that has children and no content. */
     DIRECTORY;
 
     private final String label = name().toLowerCase(Locale.ROOT);

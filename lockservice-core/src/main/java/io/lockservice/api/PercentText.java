@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Percent-encoding of names (RFC 3986), except for {@code /}. */
 public final class PercentText {
-    private static final String PLAIN = "-._~/";
+    private static final String UNENCODED_PUNCTUATION = "-._~/";
 
     private PercentText() {}
 
@@ -18,7 +18,7 @@ public final class PercentText {
         StringBuilder out = new StringBuilder(text.length() + 16);
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
             char c = (char) (each & 0xFF);
-            if (staysAsItIs(c)) {
+            if (isUnencoded(c)) {
                 out.append(c);
             } else {
                 out.append('%')
@@ -31,15 +31,15 @@ public final class PercentText {
 
     private static boolean needsNoEncoding(String text) {
         for (int i = 0; i < text.length(); i++) {
-            if (!staysAsItIs(text.charAt(i))) {
+            if (!isUnencoded(text.charAt(i))) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean staysAsItIs(char c) {
-        return c < 128 && (Character.isLetterOrDigit(c) || PLAIN.indexOf(c) >= 0);
+    private static boolean isUnencoded(char c) {
+        return c < 128 && (Character.isLetterOrDigit(c) || UNENCODED_PUNCTUATION.indexOf(c) >= 0);
     }
 
     /**
@@ -47,14 +47,14 @@ public final class PercentText {
      * not UTF-8.
      */
     public static String decode(String text) {
-        if (isPlain(text)) {
+        if (needsNoDecoding(text)) {
             return text;
         }
         ByteBuffer bytes = ByteBuffer.allocate(text.length() * 3);
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c == '%') {
-                bytes.put((byte) ((hex(text, i + 1) << 4) | hex(text, i + 2)));
+                bytes.put((byte) ((hexDigitAt(text, i + 1) << 4) | hexDigitAt(text, i + 2)));
                 i += 2;
             } else if (c < 128) {
                 bytes.put((byte) c);
@@ -69,7 +69,7 @@ public final class PercentText {
         }
     }
 
-    private static boolean isPlain(String text) {
+    private static boolean needsNoDecoding(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) == '%' || text.charAt(i) >= 128) {
                 return false;
@@ -78,7 +78,7 @@ public final class PercentText {
         return true;
     }
 
-    private static int hex(String text, int index) {
+    private static int hexDigitAt(String text, int index) {
         boolean ascii = index < text.length() && text.charAt(index) < 128;
         int digit = ascii ? Character.digit(text.charAt(index), 16) : -1;
         if (digit < 0) {

@@ -6,16 +6,13 @@ import org.jspecify.annotations.Nullable;
 /** The rules for principals, the names of callers in ACLs. */
 public final class Principal {
     private static final int MAX_CHARS = 128;
-    private static final Pattern REPLICA = Pattern.compile("replica-[0-9]+");
+    private static final Pattern REPLICA_NAME = Pattern.compile("replica-[0-9]+");
 
     private Principal() {}
 
-    /**
-     * Why a client cannot have the principal {@code name}, or null if it can. The text continues a sentence that begins with
-     * the name.
-     */
+    /** Why a client cannot have the principal {@code name}, or null if it can. The text is meant to follow the name in a message. */
     public static @Nullable String problem(String name) {
-        return REPLICA.matcher(name).matches()
+        return REPLICA_NAME.matcher(name).matches()
                 ? "is the name of a replica, which only the certificate of that replica proves"
                 : problemOfCertificate(name);
     }

@@ -34,7 +34,7 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
                         + "' is over or never was; open a new one, nothing that the old one held is left");
     }
 
-    /** Why {@code content} is too large; null if it has at most {@code limitBytes}. */
+    /** Returns the problem for {@code content} that is longer than {@code limitBytes}, or null if the content fits. */
     public static @Nullable Problem tooLarge(Content content, long limitBytes) {
         return content.length() <= limitBytes
                 ? null
@@ -44,7 +44,7 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
                         new Limit(limitBytes));
     }
 
-    /** A write that would exceed the quota {@code key}, a key of the configuration. */
+    /** Returns the problem for a write that would exceed a quota. {@code key} is the quota's key in the configuration. */
     public static Problem quotaExceeded(String key, String detail) {
         return new Problem(
                 ProblemCode.QUOTA_EXCEEDED,
@@ -52,7 +52,9 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
                 new Quota(key));
     }
 
-    /** The problem of operation {@code index} of a transaction, from 0. None of its operations was done. */
+    /**
+     * Wraps {@code problem} as the failure of a whole transaction. {@code index} is the position of the failed operation, counted from 0.
+     */
     public static Problem inOperation(int index, Problem problem) {
         return new Problem(
                 problem.code(),
@@ -86,10 +88,10 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     /** A session that waits for the lock of the node {@code name}. */
     public record Waiting(String session, String client, String name) {}
 
-    /** The {@code extras} of operation {@code index} of a transaction, from 0. None of its operations was done. */
+    /** Says which operation made a transaction fail: its {@code index}, counted from 0, and the {@code extras} of its own problem. */
     public record InOperation(int index, Extras extras) implements Extras {}
 
-    /** The oldest {@code since} for which no event is missing. */
+    /** The oldest revision from which a watch can start ({@code since}) without missing an event. */
     public record Compacted(long oldestRevision) implements Extras {}
 
     /** The node as it is now, or null if it does not exist. */

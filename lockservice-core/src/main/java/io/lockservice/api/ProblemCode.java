@@ -24,25 +24,33 @@ public enum ProblemCode {
             "Authentication is required",
             "`detail` says what the cell accepts: a client certificate, or a token in the header Authorization. Its operators"
                     + " issue both. If the credentials ended while a write waited, `detail` says that it may have been done. Otherwise this"
- + " attempt did nothing, but an earlier one may still be executed."),
+                    + " attempt did nothing, but an earlier one may still be executed."),
     PERMISSION_DENIED(
             403,
             Decided.BY_STATE,
             "Permission denied",
             "`detail` says which right is missing. Some requests are only for operators. If an ACL of a node does not list you:"
- + " GET /v1/acls/<name> names its ACLs; the file /ls/<cell>/acl/<ACL> lists who"
+                    + " GET /v1/acls/<name> names its ACLs; the file /ls/<cell>/acl/<ACL> lists who"
                     + " is allowed, one principal per line."),
     NO_SUCH_NODE(
             404,
             Decided.BY_STATE,
             "There is no such node",
             "`detail` names the missing node. If it is a lock, nobody holds it: by default, the node of a lock exists only while"
- + " it is in use. If it is the parent of a new node, create it first. PUT of a file or a directory does that"
- + " with ?parents=true."),
-    NOT_FOUND(404, Decided.BEFORE_LOG, "There is no such resource", "`detail` says what is missing: a route, a handle, a rule or a replica. GET /openapi.yaml describes all routes."),
+                    + " it is in use. If it is the parent of a new node, create it first. PUT of a file or a directory does that"
+                    + " with ?parents=true."),
+    NOT_FOUND(
+            404,
+            Decided.BEFORE_LOG,
+            "There is no such resource",
+            "`detail` says what is missing: a route, a handle, a rule or a replica. GET /openapi.yaml describes all routes."),
     METHOD_NOT_ALLOWED(
             405, Decided.BY_REQUEST, "Method not allowed", "The Allow header lists what this resource can do."),
-    NOT_ACCEPTABLE(406, Decided.BY_REQUEST, "Not acceptable", "`detail` names the media type of the reply. Accept that type, or leave the Accept header out."),
+    NOT_ACCEPTABLE(
+            406,
+            Decided.BY_REQUEST,
+            "Not acceptable",
+            "`detail` names the media type of the reply. Accept that type, or leave the Accept header out."),
     UNSUPPORTED_MEDIA_TYPE(
             415,
             Decided.BY_REQUEST,
@@ -75,7 +83,11 @@ public enum ProblemCode {
             Decided.BY_STATE,
             "The directory is not empty",
             "Delete its children first. DELETE /v1/nodes/<name> does that with ?recursive=true."),
-    NOT_A_FILE(409, Decided.BY_STATE, "Not a file", "The name is a directory: it has children but no content. List it, or name a file in it."),
+    NOT_A_FILE(
+            409,
+            Decided.BY_STATE,
+            "Not a file",
+            "The name is a directory: it has children but no content. List it, or name a file in it."),
     NOT_A_DIRECTORY(
             409,
             Decided.BY_STATE,
@@ -106,7 +118,7 @@ public enum ProblemCode {
             Decided.BEFORE_LOG,
             "A replica runs an older version",
             "`detail` names the replica. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."
- + " If all are upgraded, run `lockctl upgrade finish`."),
+                    + " If all are upgraded, run `lockctl upgrade finish`."),
     QUORUM_AT_RISK(
             409,
             Decided.BEFORE_LOG,
@@ -117,8 +129,8 @@ public enum ProblemCode {
             Decided.BY_STATE,
             "The session has ended",
             "The session expired, was closed, or never existed, and it holds nothing any more. To go on working, open a new session."
- + " An earlier attempt of a write may have been executed: the idempotency keys of a session end with it, so read"
- + " the state to find out."),
+                    + " An earlier attempt of a write may have been executed: the idempotency keys of a session end with it, so read"
+                    + " the state to find out."),
     COMPACTED(
             410,
             Decided.BEFORE_LOG,
@@ -146,7 +158,10 @@ public enum ProblemCode {
             "The sequencer is not valid",
             "`reason` says why. The client that sent it no longer holds the lock and must stop."),
     CONTENT_TOO_LARGE(
-            413, Decided.BEFORE_LOG, "The content is too large", "`limit` is the largest size allowed, in bytes. `detail` says whether to send less or to ask for less."),
+            413,
+            Decided.BEFORE_LOG,
+            "The content is too large",
+            "`limit` is the largest size allowed, in bytes. `detail` says whether to send less or to ask for less."),
     WRONG_CELL(
             421,
             Decided.BY_REQUEST,
@@ -189,7 +204,11 @@ public enum ProblemCode {
             Decided.BEFORE_LOG,
             "The replica's state is too old",
             "The state may be older than maxStaleMs. Ask another replica."),
-    INTERNAL(500, Decided.UNDECIDED, "Internal error of the replica", "The cause is in the log of the replica. A write may have been done: retry it with the same Idempotency-Key to find out."),
+    INTERNAL(
+            500,
+            Decided.UNDECIDED,
+            "Internal error of the replica",
+            "The cause is in the log of the replica. A write may have been done: retry it with the same Idempotency-Key to find out."),
     URI_TOO_LONG(
             414,
             Decided.BY_REQUEST,
@@ -205,16 +224,16 @@ public enum ProblemCode {
 
     /** Where a problem is decided, and so what it says about other attempts of the same call. */
     private enum Decided {
-        /** By the replicated state, which gives the same reply to a repeat with the same idempotency key. */
+        /** Decided by the replicated state, which gives the same reply to a repeat with the same idempotency key. */
         BY_STATE,
 
-        /** By the request itself: the cell executes no attempt of it. */
+        /** Decided by the request itself: the cell executes no attempt of it. */
         BY_REQUEST,
 
-        /** By one replica or one leader, from conditions that may differ at another replica, or a moment later. */
+        /** Decided by one replica or one leader, from conditions that may differ at another replica, or a moment later. */
         BEFORE_LOG,
 
-        /** Not at all: even this attempt may be executed. */
+        /** The outcome is not decided: even this attempt may be executed. */
         UNDECIDED
     }
 

@@ -55,7 +55,7 @@ public sealed interface Reply {
     }
 
     /**
-     * Says that the lists of a reply may be incomplete.
+     * Describes a reply whose lists were cut to a limit.
      *
      * @param counts the length of each whole list, in the order of the reply's components
      * @param next where the next page begins; null if there is none
@@ -63,8 +63,8 @@ public sealed interface Reply {
     record Part(List<Integer> counts, @Nullable String next) {}
 
     /**
-     * A session with the locks it holds, the names it waits for, the ephemeral nodes it owns and its open handles. {@code part} is null if the
-     * request was for all.
+     * A session with the locks it holds, the names it waits for, the ephemeral nodes it owns and its open handles. {@code part} is null if
+     * the request had no limit.
      */
     record SessionDetail(
             SessionSummary session,
@@ -74,7 +74,7 @@ public sealed interface Reply {
             List<HandleState> handles,
             @Nullable Part part)
             implements Reply {
-        /** A session with all that it has. */
+        /** Creates a reply whose lists are complete. */
         public SessionDetail(
                 SessionSummary session,
                 List<Grant> locks,
@@ -194,7 +194,7 @@ public sealed interface Reply {
     /**
      * A page of the nodes below the one with {@code stat}. It may be empty although more follow.
      *
-     * @param next the part below that node of the last name that the page has dealt with; null on the last page
+     * @param next the last name that this page has examined, relative to that node; null on the last page
      */
     record Descendants(
             Stat stat,
@@ -207,7 +207,7 @@ public sealed interface Reply {
     /**
      * A page of versions, the newest first. It may be empty although more follow.
      *
-     * @param rule the one that counts for the name; null if there is none
+     * @param rule the history rule that applies to the name; null if there is none
      * @param next where the next page begins; null on the last page
      */
     record Versions(
@@ -215,7 +215,7 @@ public sealed interface Reply {
             List<FileVersion> versions,
             @Nullable EventPosition next) implements Reply {}
 
-    /** A file as it was. */
+    /** An earlier version of a file, with its content. */
     record OldFile(FileVersion version, Content content) implements Reply {}
 
     /** The rules of the history, in name order. */
@@ -227,7 +227,7 @@ public sealed interface Reply {
      * @param steps up to 1,000, in the order in which they must be done. The nodes that are kept come last
      * @param inFirst how many of the steps are in the first transaction. Only these have their contents
      * @param changes the number of all steps, without the nodes that are kept
-     * @param transactions how many they need
+     * @param transactions how many transactions all steps need
      */
     record RollbackPlan(List<RollbackStep> steps, int inFirst, int changes, int transactions) implements Reply {}
 
@@ -260,7 +260,7 @@ public sealed interface Reply {
     /**
      * A page of the usage of quotas.
      *
-     * @param principals names that help to tell whom an {@link Use#OWNER} stands for
+     * @param principals known principals, whose hashes can be compared with the name of an {@link Use#OWNER}
      * @param next where the next page begins; null on the last page
      */
     record UsagePage(
@@ -269,10 +269,10 @@ public sealed interface Reply {
             @Nullable String next) implements Reply {}
 
     /**
-     * One user's usage of a limit.
+     * How much of one limit a principal, session, connection or node uses.
      *
-     * @param quota the key of the limit in the configuration, or one of the first four constants
-     * @param kind what {@code name} is: one of the other constants
+     * @param quota the limit's key in the configuration, or {@link #KEEP_ALIVES}, {@link #HEAP}, {@link #OUTCOMES} or {@link #HISTORY}
+     * @param kind what {@code name} identifies, such as {@link #PRINCIPAL} or {@link #SESSION}
      */
     record Use(String quota, String kind, String name, long used) {
         /** The keep-alives that wait at a replica. */
@@ -293,7 +293,7 @@ public sealed interface Reply {
         /** A principal, by its name. */
         public static final String PRINCIPAL = "principal";
 
-        /** A principal as the state knows it, see {@link SessionOwner#endFor}. */
+        /** A principal, by the hash that ends its session ids. See {@link SessionOwner#endFor}. */
         public static final String OWNER = "owner";
 
         /** A session, by its id. */
@@ -349,10 +349,12 @@ public sealed interface Reply {
             @Nullable CellLevel level,
             @Nullable List<ReplicaHealth> health)
             implements Reply {
-        /** Only the leader knows the tolerance, because only it knows which followers keep up. */
+        /**
+         * The fault tolerance that a follower reports. Only the leader knows the real one, because only it knows which followers keep up.
+         */
         public static final int UNKNOWN_TOLERANCE = -1;
 
-        /** A state without a level. */
+        /** Creates a cell state without the cluster version ({@code level}) and the health of the members. */
         public CellState(List<ReplicaState> replicas, int faultTolerance, int sessions, int nodes, int locks) {
             this(replicas, faultTolerance, sessions, nodes, locks, null);
         }
@@ -368,12 +370,12 @@ public sealed interface Reply {
             this(replicas, faultTolerance, sessions, nodes, locks, level, null);
         }
 
-        /** The same state with another {@code level}. */
+        /** Returns a copy of this state with another {@code level}. */
         public CellState withLevel(@Nullable CellLevel other) {
             return new CellState(replicas, faultTolerance, sessions, nodes, locks, other, health);
         }
 
-        /** The same state with another {@code health}. */
+        /** Returns a copy of this state with another {@code health}. */
         public CellState withHealth(@Nullable List<ReplicaHealth> other) {
             return new CellState(replicas, faultTolerance, sessions, nodes, locks, level, other);
         }
@@ -390,9 +392,9 @@ public sealed interface Reply {
      * Whether a member can do its work.
      *
      * @param id the replica
-     * @param problem what keeps it from a majority, in words that follow "replica N"; empty if nothing does
+     * @param problem why the replica cannot count towards a majority, in words that follow "replica N"; empty if nothing does
      * @param priority the replica with the highest one is the preferred leader
-     * @param links from the other members, as far as they are known
+     * @param links the connections from the other members, as far as they are known
      */
     record ReplicaHealth(int id, String problem, int priority, List<Link> links) {}
 
@@ -412,7 +414,7 @@ public sealed interface Reply {
      * @param oldestVersion the oldest version that a member may run
      * @param heldBack what keeps the cell from using every feature of the answering replica; empty if nothing does
      * @param members ascending by id
-     * @param closed see {@link Request.CloseCell}
+     * @param closed whether the cell has strict ACLs, see {@link Request.CloseCell}
      */
     record CellLevel(int level, int oldestVersion, String heldBack, List<MemberVersion> members, boolean closed) {}
 
@@ -420,7 +422,7 @@ public sealed interface Reply {
      * The version of a member.
      *
      * @param id the replica
-     * @param version by its last message, or 0 if it has sent none since the answering replica started
+     * @param version the protocol version of its last message, or 0 if it has sent none since the answering replica started
      * @param refusal why the cell refuses it; empty if the cell does not
      */
     record MemberVersion(int id, int version, String refusal) {}
@@ -467,7 +469,7 @@ public sealed interface Reply {
             this(id, host, http, incarnation, role, reachable, chosenSlot, appliedSlot, lagSlots, lastHeardMs, false);
         }
 
-        /** The same replica with another {@code diskLow}. */
+        /** Returns a copy of this replica with another {@code diskLow}. */
         public ReplicaState withDiskLow(boolean isLow) {
             return new ReplicaState(
                     id,

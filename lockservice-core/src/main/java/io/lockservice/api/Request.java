@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request of a client. Names are valid and contain the cell's real name; numbers are within the limits of the API. */
 public sealed interface Request {
-    /** Answered from the state, without the log. */
+    /** A request that is answered from the state, without a log entry. */
     sealed interface Read extends Request
             permits GetSession,
                     ListSessions,
@@ -40,7 +40,7 @@ public sealed interface Request {
                     Cached,
                     GetCell {}
 
-    /** Executed through the log. */
+    /** A request that is executed through the replicated log. */
     sealed interface Write extends Request
             permits OpenSession,
                     CloseSession,
@@ -188,13 +188,14 @@ public sealed interface Request {
     record CloseSession(String session, long afterMs) implements Write {}
 
     /**
-     * Reads a session and what it has.
+     * Reads a session with its locks, queue entries, ephemeral nodes and handles.
      *
-     * @param limit the most locks, queue entries, nodes and handles together; 0 for all or a refusal
+     * @param limit the most locks, queue entries, nodes and handles together; 0 for all of them, which is refused if the reply would be too
+     *     large
      * @param after the {@code next} of the previous page, or empty
      */
     record GetSession(String session, int limit, String after) implements Read {
-        /** Reads all that the session has. */
+        /** Creates a request for the whole session, without paging. */
         public GetSession(String session) {
             this(session, 0, "");
         }
@@ -225,7 +226,7 @@ public sealed interface Request {
      * @param create what to do if the node does not exist
      * @param note shown to others; may be empty
      * @param lockDelayMs how long nobody gets the lock if the session expires while it holds it (Burrows, section 2.4)
-     * @param reclaim the sequencer of a hold that ended in this way, or null. With it, the same client gets the lock back
+     * @param reclaim the sequencer of a hold that ended when its session expired, or null. With it, the same client gets the lock back
      *     before the delay is over
      */
     record Acquire(
@@ -241,7 +242,7 @@ public sealed interface Request {
         /** Maximum length of a note in characters. */
         public static final int MAX_NOTE_CHARS = 256;
 
-        /** Without a lock-delay, and without reclaiming a hold. */
+        /** Creates a request that has no lock-delay and reclaims no hold. */
         public Acquire(Name name, LockMode mode, long waitMs, boolean keepPlace, LockCreation create, String note) {
             this(name, mode, waitMs, keepPlace, create, note, 0, null);
         }
@@ -263,7 +264,10 @@ public sealed interface Request {
     /** Takes a lock from all its holders, and ends its lock-delays. Meant for operators. The queue stays. */
     record ForceRelease(Name name) implements Write, OfNode {}
 
-    /** Reads a lock with its first {@code entries} holders and as many waiters; with 0, all or a refusal. */
+    /**
+     * Reads a lock with at most {@code entries} holders and at most as many waiters. 0 reads all of them, and is refused if the reply would
+     * be too large.
+     */
     record GetLock(Name name, int entries) implements Read, OfNode {
         /** Reads all holders and waiters. */
         public GetLock(Name name) {
@@ -325,24 +329,24 @@ public sealed interface Request {
      * Creates a file that does not exist. Its parent must exist, and can be a file that is not ephemeral.
      *
      * @param name if {@code sequential}, it ends with {@link #NUMBER}
-     * @param sequential whether {@link Ledger#childrenCreated} of the parent takes the place of that end
+     * @param sequential whether {@link Ledger#childrenCreated} of the parent replaces that placeholder
      */
     record CreateFile(Name name, Content content, Map<String, String> attributes, Lifetime lifetime, boolean sequential)
             implements Edit {
-        /** Stands for the number in a sequential name, and has its length. */
+        /** The placeholder at the end of a sequential name. The cell replaces it with a number of the same length. */
         public static final String NUMBER = "0000000000";
 
         /** When the cell deletes a file. */
         public enum Lifetime {
-            /** Never. */
+            /** The cell never deletes the file by itself. */
             PERMANENT,
-            /** At the end of the call's session. */
+            /** The cell deletes the file when the call's session ends. */
             SESSION,
-            /** A while after its last child. */
+            /** The cell deletes the file a while after its last child was deleted. */
             UNTIL_EMPTY
         }
 
-        /** The sequential pattern that can generate {@code name}, or null if none can. */
+        /** Returns {@code name} with its last ten digits replaced by {@link #NUMBER}, or null if it does not end with ten digits. */
         public static @Nullable Name sequenceOf(Name name) {
             String path = name.path();
             int start = path.length() - NUMBER.length();
@@ -351,7 +355,7 @@ public sealed interface Request {
             return isNumbered ? new Name(path.substring(0, start) + NUMBER) : null;
         }
 
-        /** The request for the file with this number. */
+        /** Returns a non-sequential copy of this request, whose name has {@code number} in place of the placeholder. */
         public CreateFile numbered(long number) {
             String digits = NUMBER + number;
             String start = name.path().substring(0, name.path().length() - NUMBER.length());
@@ -367,7 +371,10 @@ public sealed interface Request {
     /** Changes the content of a file that exists, or the attributes of a node, or both. */
     record UpdateFile(Name name, @Nullable Content content, Map<String, String> attributes) implements Edit {}
 
-    /** Raises two counts of a node's {@link Ledger} to at least these values. Only ZooKeeper's port sends it, for a tree that moves to the cell. */
+    /**
+     * Raises two counts of a node's {@link Ledger} to at least these values. Only ZooKeeper's port sends it, while a tree is migrated from
+     * ZooKeeper.
+     */
     record RaiseCounts(Name name, long contentWrites, long childrenCreated) implements Edit {
         @Override
         public @Nullable Content content() {
@@ -387,20 +394,24 @@ public sealed interface Request {
     record DeleteNode(Name name, boolean recursive, Condition condition) implements Write, OfNode {}
 
     /**
-     * Makes the cell's revision at least {@code revision}, so that the numbers of a system that has moved to the cell go on growing. The
-     * caller needs the right to write {@code name}. Only ZooKeeper's port sends it, and keeps it below the numbers of a restore.
+     * Makes the cell's revision at least {@code revision}, so that zxids keep growing after a migration from ZooKeeper. The caller needs
+     * the right to write {@code name}. Only ZooKeeper's port sends this request, and keeps {@code revision} below the revisions that a
+     * restore would assign.
      */
     record RaiseRevision(Name name, long revision) implements Write, OfNode {}
 
     // History
 
-    /** Changes what the cell keeps of the past. For operators, and for the principals that the node's ACL for change names. */
+    /**
+     * A write that changes which earlier versions the cell keeps. It is allowed for operators, and for the principals in the node's
+     * {@code change} ACL.
+     */
     sealed interface ChangeHistory extends Write permits SetHistoryRule, RemoveHistoryRule, EraseHistory {}
 
-    /** Sets how many earlier versions the files at and below a name keep. A new rule needs its node. */
+    /** Sets how many earlier versions the files at and below a name keep. For a new rule, the node must exist. */
     record SetHistoryRule(HistoryRule rule) implements ChangeHistory {}
 
-    /** Removes a rule, so that the one above it counts. */
+    /** Removes a history rule, so that the nearest rule above its name applies. */
     record RemoveHistoryRule(Name name) implements ChangeHistory {}
 
     /** Drops all earlier versions of a file, which need not exist. */
@@ -554,7 +565,7 @@ public sealed interface Request {
             return turn() == null && operations().noneMatch(Write.class::isInstance);
         }
 
-        /** The first guard that is a turn, or null. */
+        /** Returns the first {@link Guard.Turn} among the guards, or null. */
         public Guard.@Nullable Turn turn() {
             for (Guard guard : guards) {
                 if (guard instanceof Guard.Turn turn) {
@@ -572,22 +583,22 @@ public sealed interface Request {
 
     /** A condition that is checked before a transaction is executed. */
     sealed interface Guard {
-        /** A node exists or, if {@code exists} is false, does not exist. */
+        /** Holds if a node exists or, if {@code exists} is false, does not exist. */
         record Exists(Name name, boolean exists) implements Guard {}
 
-        /** A node exists with these numbers; null matches any number. */
+        /** Holds if a node exists with this instance and content generation; null matches any value. */
         record Version(
                 Name name,
                 @Nullable Long instance,
                 @Nullable Long contentGeneration) implements Guard {}
 
-        /** A sequencer is valid. */
+        /** Holds if the sequencer is valid. */
         record Valid(Sequencer sequencer) implements Guard {}
 
-        /** A session is alive. */
+        /** Holds if the session is alive. */
         record Alive(String session) implements Guard {}
 
-        /** The cell is in this epoch, so there has been no new leader since. */
+        /** Holds if the cell is still in this epoch, which means that the leader has not changed. */
         record Epoch(long epoch) implements Guard {}
 
         /**
@@ -600,13 +611,13 @@ public sealed interface Request {
     }
 
     /**
-     * An operation of a transaction that fails unless a node exists and its {@link Ledger} is as expected. Unlike a guard, it sees what
-     * the operations before it have done.
+     * An operation of a transaction that fails unless a node exists and its {@link Ledger} is as expected. Unlike a guard, it sees what the
+     * operations before it have done.
      *
      * @param contentWrites null for any number
      * @param attributeWrites null for any number
-     * @param attribute if the node has this attribute, one of its words must be in {@code oneOf}; empty for no such condition. The
-     *     word {@code range:A:B}, where A and B have one length, stands for all words of that length from A to B
+     * @param attribute if the node has this attribute, one of the space-separated words in its value must be in {@code oneOf}; empty for no
+     *     such condition. The word {@code range:A:B}, where A and B have equal length, stands for all words of that length from A to B
      */
     record Expect(
             Name name,
@@ -615,16 +626,22 @@ public sealed interface Request {
             String attribute,
             List<String> oneOf)
             implements Read, OfNode {
-        private static final String RANGE = "range:";
+        private static final String RANGE_PREFIX = "range:";
         private static final Comparator<String> BY_LENGTH =
                 Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
-        /** The word that stands for all words from {@code first} to {@code last}, which have one length. */
+        /**
+         * Returns the attribute word {@code range:first:last}, which matches all words from {@code first} to {@code last}. Both must have
+         * equal length.
+         */
         public static String range(String first, String last) {
-            return RANGE + first + ":" + last;
+            return RANGE_PREFIX + first + ":" + last;
         }
 
-        /** Whether the condition about the attribute holds. Spaces divide its words. */
+        /**
+         * Whether the ledger meets the condition on {@code attribute}: the attribute is missing, or one of its space-separated words
+         * matches {@code oneOf}.
+         */
         public boolean admits(Ledger ledger) {
             return admits(ledger, true);
         }
@@ -634,26 +651,27 @@ public sealed interface Request {
             if (value == null) {
                 return true;
             }
-            // The value and the list can each have hundreds of words, so nothing compares all pairs.
-            NavigableSet<String> asked = new TreeSet<>(BY_LENGTH);
-            asked.addAll(oneOf);
+            // Use a sorted set instead of comparing all pairs: the value and the list can each have hundreds of words.
+            NavigableSet<String> acceptedWords = new TreeSet<>(BY_LENGTH);
+            acceptedWords.addAll(oneOf);
             for (String word : value.split(" ", -1)) {
-                if (asked.contains(word) || (hasRanges && word.startsWith(RANGE) && isInRange(asked, word))) {
+                if (acceptedWords.contains(word)
+                        || (hasRanges && word.startsWith(RANGE_PREFIX) && isInRange(acceptedWords, word))) {
                     return true;
                 }
             }
-            // A text with spaces matches words that follow each other.
+            // An entry of oneOf that contains spaces matches consecutive words of the value.
             return oneOf.stream()
                     .anyMatch(text -> text.contains(" ") && (" " + value + " ").contains(" " + text + " "));
         }
 
-        private static boolean isInRange(NavigableSet<String> asked, String range) {
-            String bounds = range.substring(RANGE.length());
+        private static boolean isInRange(NavigableSet<String> acceptedWords, String range) {
+            String bounds = range.substring(RANGE_PREFIX.length());
             int length = bounds.length() / 2;
             if (bounds.length() % 2 == 0 || bounds.charAt(length) != ':') {
                 return false;
             }
-            String next = asked.ceiling(bounds.substring(0, length));
+            String next = acceptedWords.ceiling(bounds.substring(0, length));
             return next != null && BY_LENGTH.compare(next, bounds.substring(length + 1)) <= 0;
         }
 
@@ -662,7 +680,10 @@ public sealed interface Request {
             return holds(ledger, true);
         }
 
-        /** The same in a cell that may not know ranges yet. A range is then a word like any other. */
+        /**
+         * Whether all conditions hold. If {@code hasRanges} is false, as in a cell without that feature, a range is compared as an ordinary
+         * word.
+         */
         public boolean holds(Ledger ledger, boolean hasRanges) {
             return admits(ledger, hasRanges)
                     && (contentWrites == null || contentWrites == ledger.contentWrites())

@@ -15,14 +15,15 @@ import java.util.regex.Pattern;
  * @param token the grant's token
  */
 public record Sequencer(String name, LockMode mode, long instance, long lockGeneration, long token) {
-    /** Percent-encoding turns each byte of a name into up to three characters. */
-    private static final Pattern FORM = Pattern.compile("([a-z])-(\\d{1,18})-(\\d{1,18})-(\\d{1,18}):(/ls/.{1,3068})");
+    /** Matches the text form of a sequencer. It allows three characters for each byte of the name, because of percent-encoding. */
+    private static final Pattern TEXT_FORMAT =
+            Pattern.compile("([a-z])-(\\d{1,18})-(\\d{1,18})-(\\d{1,18}):(/ls/.{1,3068})");
 
     /**
      * Parses the text form. Empty if {@code text} is not a sequencer. Does not check whether the sequencer is valid.
      */
     public static Optional<Sequencer> parse(String text) {
-        Matcher parts = FORM.matcher(text);
+        Matcher parts = TEXT_FORMAT.matcher(text);
         if (!parts.matches()) {
             return Optional.empty();
         }
@@ -33,9 +34,9 @@ public record Sequencer(String name, LockMode mode, long instance, long lockGene
         } catch (ProblemException e) {
             return Optional.empty();
         }
-        return mode.map(how -> new Sequencer(
+        return mode.map(lockMode -> new Sequencer(
                 name,
-                how,
+                lockMode,
                 Long.parseLong(parts.group(2)),
                 Long.parseLong(parts.group(3)),
                 Long.parseLong(parts.group(4))));

@@ -3,8 +3,8 @@ package io.lockservice.api;
 import java.util.function.Predicate;
 
 /**
- * The owner of a session, which the end of the session's id contains as a hash. So every replica can check the owner without
- * the replicated state. The id of an anonymous session has no such end, and everyone who knows the id may use the session.
+ * Encodes a session's owner in the session's id, as a suffix with a hash of the principal. So every replica can check the owner without the
+ * replicated state. The id of an anonymous session has no suffix, and everyone who knows the id may use the session.
  */
 public final class SessionOwner {
     /** What {@link #of} returns for an anonymous session. */
@@ -12,10 +12,10 @@ public final class SessionOwner {
 
     private static final char DASH = '-';
 
-    /** 100 bits of a hash, so that nobody can find another principal with the same end. */
-    private static final int CHARS = 20;
+    /** The length of the hash in a session id. It holds 100 bits, so that nobody can find another principal with the same hash. */
+    private static final int HASH_CHARS = 20;
 
-    private static final String DIGITS = "0123456789abcdefghijklmnopqrstuv";
+    private static final String BASE32_DIGITS = "0123456789abcdefghijklmnopqrstuv";
 
     private SessionOwner() {}
 
@@ -24,7 +24,7 @@ public final class SessionOwner {
         return random + endFor(principal);
     }
 
-    /** What {@link #of} returns for the sessions of {@code principal}. */
+    /** Returns the suffix of the session ids of {@code principal}; empty for the anonymous principal. */
     public static String endFor(String principal) {
         return principal.equals(ClientCall.ANONYMOUS) ? ANONYMOUS : DASH + hash(principal);
     }
@@ -44,32 +44,32 @@ public final class SessionOwner {
         return !of(session).isEmpty();
     }
 
-    /** The client name of {@code session}, in a form that no session of another principal can have. */
+    /** Returns the client name qualified with the session's owner, so that it differs from the client names of all other principals. */
     public static String client(String session, String client) {
-        // An anonymous session may choose a client name that ends like the id of an owned session.
+        // Append a dash if an anonymous session's client name imitates the suffix of an owner.
         return isOwned(session) || !isOwned(client) ? client + of(session) : client + DASH;
     }
 
-    /** The sessions of {@code principal}. */
+    /** Returns a test for whether a session id belongs to {@code principal}. */
     public static Predicate<String> isOf(String principal) {
-        String end = DASH + hash(principal);
-        return session -> session.endsWith(end);
+        String suffix = DASH + hash(principal);
+        return session -> session.endsWith(suffix);
     }
 
-    /** The end of a session's id that stands for its owner, empty for an anonymous session. */
+    /** Returns the suffix of a session id that identifies the owner; empty for an anonymous session. */
     public static String of(String session) {
-        int dash = session.length() - CHARS - 1;
+        int dash = session.length() - HASH_CHARS - 1;
         boolean isOwned = dash >= 0
                 && session.charAt(dash) == DASH
-                && session.chars().skip(dash + 1L).allMatch(digit -> DIGITS.indexOf(digit) >= 0);
+                && session.chars().skip(dash + 1L).allMatch(digit -> BASE32_DIGITS.indexOf(digit) >= 0);
         return isOwned ? session.substring(dash) : ANONYMOUS;
     }
 
     private static String hash(String principal) {
         byte[] hash = Sha256.of(principal);
-        StringBuilder text = new StringBuilder(CHARS);
-        for (int i = 0; i < CHARS; i++) {
-            text.append(DIGITS.charAt(hash[i] & 31));
+        StringBuilder text = new StringBuilder(HASH_CHARS);
+        for (int i = 0; i < HASH_CHARS; i++) {
+            text.append(BASE32_DIGITS.charAt(hash[i] & 31));
         }
         return text.toString();
     }

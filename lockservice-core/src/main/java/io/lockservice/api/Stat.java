@@ -120,7 +120,7 @@ public record Stat(
                 null);
     }
 
-    /** The same stat under another name. */
+    /** Returns a copy of this stat under another name. */
     public Stat named(String other) {
         return new Stat(
                 other,

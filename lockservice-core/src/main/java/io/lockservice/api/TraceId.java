@@ -19,11 +19,11 @@ public record TraceId(long high, long low) {
     private static final Pattern TRACEPARENT =
             Pattern.compile("(?!ff)[0-9a-f]{2}-([0-9a-f]{32})-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-.*)?");
 
-    private static final Pattern DIGITS = Pattern.compile("(?!0{32})[0-9a-f]{32}");
+    private static final Pattern HEX_ID = Pattern.compile("(?!0{32})[0-9a-f]{32}");
 
-    private static final int HALF = 16;
+    private static final int DIGITS_PER_LONG = 16;
 
-    /** The trace in a {@code traceparent} header, or null if the header is not valid, and so says nothing. */
+    /** Returns the trace id in a {@code traceparent} header, or null if the header is not valid. */
     public static @Nullable TraceId ofTraceparent(String header) {
         Matcher parts = TRACEPARENT.matcher(header);
         // Later versions of the header may have more fields than the first.
@@ -33,10 +33,10 @@ public record TraceId(long high, long low) {
 
     /** Parses the text form. Returns null if {@code text} is not the id of a trace. */
     public static @Nullable TraceId parse(String text) {
-        return DIGITS.matcher(text).matches()
+        return HEX_ID.matcher(text).matches()
                 ? new TraceId(
-                        HexFormat.fromHexDigitsToLong(text, 0, HALF),
-                        HexFormat.fromHexDigitsToLong(text, HALF, text.length()))
+                        HexFormat.fromHexDigitsToLong(text, 0, DIGITS_PER_LONG),
+                        HexFormat.fromHexDigitsToLong(text, DIGITS_PER_LONG, text.length()))
                 : null;
     }
 

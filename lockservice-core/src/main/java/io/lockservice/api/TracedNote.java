@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param trace the trace, or null if there is none
  */
 public record TracedNote(String note, @Nullable TraceId trace) {
-    private static final char BEFORE_TRACE = '\u001f';
+    private static final char TRACE_SEPARATOR = '\u001f';
     private static final int TRACE_CHARS = 32;
 
     /** Splits what {@link #toString} has joined. */
     public static TracedNote parse(String text) {
         int end = text.length() - TRACE_CHARS - 1;
-        TraceId trace = end >= 0 && text.charAt(end) == BEFORE_TRACE ? TraceId.parse(text.substring(end + 1)) : null;
+        TraceId trace = end >= 0 && text.charAt(end) == TRACE_SEPARATOR ? TraceId.parse(text.substring(end + 1)) : null;
         return trace == null ? new TracedNote(text, null) : new TracedNote(text.substring(0, end), trace);
     }
 
     /** The text that replicas store. */
     @Override
     public String toString() {
-        return trace == null ? note : note + BEFORE_TRACE + trace;
+        return trace == null ? note : note + TRACE_SEPARATOR + trace;
     }
 }

@@ -108,7 +108,8 @@ public final class StateMachine {
         dedup = new DedupTable(state);
         events = new EventLog(state.heapLimit());
         inboxes = new Inboxes(state.heapLimit());
-        deliveries = new Deliveries(state.namespace(), state.handles(), state.sessions(), state.pendingDeliveries(), inboxes);
+        deliveries = new Deliveries(
+                state.namespace(), state.handles(), state.sessions(), state.pendingDeliveries(), inboxes);
         execution = new Execution(state, dedup, rights, inboxes, firstMaxContentBytes);
         queries = new Queries(state, aclFiles, rights, events);
         costEstimator = new WriteCostEstimator(state, dedup, rights, execution);

@@ -1,6 +1,6 @@
 /**
- * How the server and the client understand their files of certificates, keys and tokens, and when a changed file counts. The callers
- * read the files and look at the clock.
+ * Parses the files of certificates, keys and tokens for the server and the client, and decides when a changed file takes effect. The
+ * callers read the files and the clock.
  *
  * <p>Not for programs. The replica does not use this package, and it uses only {@code text}.
  */

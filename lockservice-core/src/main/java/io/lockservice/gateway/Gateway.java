@@ -25,22 +25,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gateway {
     private static final long FIRST_RETRY_NANOS = 300_000_000;
-    private static final long LAST_RETRY_NANOS = 2_000_000_000;
+    private static final long MAX_RETRY_NANOS = 2_000_000_000;
 
-    /** A line may stay busy although the write was lost, so its retry waits at most this many times. */
-    private static final int WAITS_FOR_LINE = 10;
+    /**
+     * How many times the retry of a large write is postponed while the link from the leader is busy. There is a limit because the link may
+     * stay busy although the write was lost.
+     */
+    private static final int MAX_BUSY_LINK_WAITS = 10;
 
     /**
      * A write is sent again at once if this many later writes have arrived since. The cell keeps a limited number of
      * outcomes per replica. For older calls it cannot tell whether they were executed.
      */
-    static final int LATER_WRITES = RequestOutcomes.KEPT / 4;
+    static final int RESEND_AFTER_WRITES = RequestOutcomes.KEPT / 4;
 
-    /** The ordering key of calls that have no order with others. */
+    /** The ordering key for calls that may be sent to the leader in any order. */
     public static final long NO_ORDERING_KEY = 0;
 
     /** Maximum number of calls that are sent again or ended in one step, so that steps stay much shorter than a leader's lease. */
-    static final int DUE_AT_ONCE = 1_000;
+    static final int MAX_DUE_CALLS_PER_STEP = 1_000;
 
     private static final class OpenCall implements Comparable<OpenCall> {
         final long callId;
@@ -53,7 +56,7 @@ public final class Gateway {
         /** The call's number in its {@link RequestId}. It changes if the leader asks for a new one. */
         long number;
 
-        /** The value of {@code writes} when this write got its number, or was last sent because of later writes. */
+        /** The value of {@code writeCount} when this write got its number, or was last sent because of later writes. */
         long writesSeen;
 
         int sentTo;
@@ -62,15 +65,18 @@ public final class Gateway {
         long retryNanos = FIRST_RETRY_NANOS;
         boolean everSent;
 
-        /** How often the next retry may still wait for a busy line. 0 until the call is sent under its current number. */
-        int waitsLeft;
+        /** How many more times the next retry may be postponed for a busy link. 0 until the call is sent under its current number. */
+        int busyLinkWaitsLeft;
 
-        /** What the leader holds this call back for; null if it has not said so. */
+        /** What the leader waits for before it executes this call, in words; null if the leader has reported no delay. */
         @Nullable
-        String awaited;
+        String delayReason;
 
-        /** Null unless the call is a large write, or came behind one. It has no number until it has had its turn. */
-        LargeWrites<OpenCall>.@Nullable Write large;
+        /**
+         * The call's entry in the queue of large writes; null unless the call is a large write or must follow one. A queued call gets its
+         * number only when it leaves the queue.
+         */
+        LargeWrites<OpenCall>.@Nullable Write largeWrite;
 
         OpenCall(long callId, OpenCallLimiter.Place place, long waitEndNanos, long deadlineNanos) {
             this.callId = callId;
@@ -81,12 +87,12 @@ public final class Gateway {
         }
 
         boolean waitsForTurn() {
-            return large != null && large.isWaiting();
+            return largeWrite != null && largeWrite.isWaiting();
         }
 
-        void leaveWindow() {
-            if (large != null) {
-                large.leave();
+        void leaveLargeWriteWindow() {
+            if (largeWrite != null) {
+                largeWrite.leave();
             }
         }
 
@@ -98,29 +104,32 @@ public final class Gateway {
         }
     }
 
-    /** Larger than any number that a data directory gives to a process: those are based on seconds since 1970. */
-    private static final long PROCESSES = 1L << 32;
+    /**
+     * The modulus that keeps the incarnation numbers of different processes apart, see {@link #numberAbove}. It exceeds every number that a
+     * data directory gives to a process, because those are based on seconds since 1970.
+     */
+    private static final long INCARNATION_MODULUS = 1L << 32;
 
     private final int self;
-    private final long process;
+    private final long initialIncarnation;
     private long incarnation;
     private final OpenCallLimiter admission;
     private final LargeWrites<OpenCall> largeWrites;
     private final GatewayHost host;
     private final CallLengths lengths = new CallLengths();
-    /** By call id, in the order of arrival. */
-    private final Map<Long, OpenCall> open = new LinkedHashMap<>();
+    /** The open calls by call id, in the order of their arrival. */
+    private final Map<Long, OpenCall> openCalls = new LinkedHashMap<>();
 
     /** Open calls by their number in the {@link RequestId}. */
-    private final Map<Long, OpenCall> numbered = new HashMap<>();
+    private final Map<Long, OpenCall> callsByNumber = new HashMap<>();
 
     private final TreeMap<Long, OpenCall> openWrites = new TreeMap<>();
 
     /** Open calls by the time at which {@link #look} sends them again or ends them. */
-    private final TreeSet<OpenCall> due = new TreeSet<>();
+    private final TreeSet<OpenCall> callsByDueTime = new TreeSet<>();
 
     private long lastNumber;
-    private long writes;
+    private long writeCount;
     private int lastLeader;
     private long lastSequence;
     private boolean leaderIsNew;
@@ -131,7 +140,7 @@ public final class Gateway {
      */
     public Gateway(int self, long incarnation, int maxCalls, long windowBytes, GatewayHost host) {
         this.self = self;
-        this.process = incarnation;
+        this.initialIncarnation = incarnation;
         this.incarnation = incarnation;
         this.admission = new OpenCallLimiter(maxCalls);
         this.largeWrites = new LargeWrites<>(windowBytes);
@@ -143,12 +152,12 @@ public final class Gateway {
         admission.limit(bytes);
     }
 
-    /** Who has how many calls open. */
+    /** Returns the limiter that counts the open calls of each caller. */
     public OpenCallLimiter admission() {
         return admission;
     }
 
-    /** Accepts a call that has no order with others. */
+    /** Accepts a call from a client, without an ordering key. */
     public void called(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
         called(callId, clientCall, NO_ORDERING_KEY, timeoutMs, sinceNanos, nowNanos);
     }
@@ -162,7 +171,8 @@ public final class Gateway {
      * @param sinceNanos the earliest time at which the client may have sent the call: before {@code nowNanos} if this
      *     replica was stalled
      */
-    public void called(long callId, ClientCall clientCall, long orderingKey, long timeoutMs, long sinceNanos, long nowNanos) {
+    public void called(
+            long callId, ClientCall clientCall, long orderingKey, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
         long bytes = lengths.of(clientCall);
         Footprint footprint = Footprint.of(request);
@@ -173,23 +183,23 @@ public final class Gateway {
                     "this replica has too many open calls, or this caller has its share of them; nothing was done, try again");
             return;
         }
-        // The limiter may have taken the wait from a keep-alive.
+        // The limiter may have replaced a waiting keep-alive with one that does not wait.
         long waitMs = place.call().request() == request && !footprint.isTransaction()
                 ? footprint.operations().get(0).waitMs()
                 : 0;
         long waitEndNanos = sinceNanos + waitMs * 1_000_000;
         OpenCall call = new OpenCall(callId, place, waitEndNanos, waitEndNanos + timeoutMs * 1_000_000);
-        if (isOver(call, nowNanos)) {
+        if (hasTimedOut(call, nowNanos)) {
             place.giveBack();
             refuse(
                     callId,
                     "this replica was stalled and may have read the request after its timeout; nothing was done, try again");
             return;
         }
-        noticeLeader();
-        open.put(call.callId, call);
-        call.large = largeWrites.add(place.count().tenant(), orderingKey, request, bytes, call);
-        if (call.large != null) {
+        checkForNewLeader();
+        openCalls.put(call.callId, call);
+        call.largeWrite = largeWrites.add(place.count().tenant(), orderingKey, request, bytes, call);
+        if (call.largeWrite != null) {
             schedule(call, call.deadlineNanos);
             startLargeWrites(nowNanos);
         } else {
@@ -204,11 +214,11 @@ public final class Gateway {
     }
 
     private void start(OpenCall call, long nowNanos) {
-        giveNumber(call, Math.max(lastNumber + 1, call.callId));
-        bring(call, nowNanos);
+        assignNumber(call, Math.max(lastNumber + 1, call.callId));
+        sendToLeader(call, nowNanos);
         if (call.call.request() instanceof Request.Write) {
-            writes++;
-            hurryOldest(nowNanos);
+            writeCount++;
+            resendOldestWrite(nowNanos);
         }
     }
 
@@ -216,30 +226,30 @@ public final class Gateway {
         host.respond(callId, new Reply.Failed(new Problem(ProblemCode.OVERLOADED, why)));
     }
 
-    private static boolean isOver(OpenCall call, long nowNanos) {
+    private static boolean hasTimedOut(OpenCall call, long nowNanos) {
         return nowNanos - call.deadlineNanos >= 0;
     }
 
-    private void giveNumber(OpenCall call, long number) {
-        numbered.remove(call.number);
+    private void assignNumber(OpenCall call, long number) {
+        callsByNumber.remove(call.number);
         openWrites.remove(call.number);
         lastNumber = number;
         call.incarnation = incarnation;
         call.number = number;
-        call.waitsLeft = 0;
-        numbered.put(number, call);
+        call.busyLinkWaitsLeft = 0;
+        callsByNumber.put(number, call);
         if (call.call.request() instanceof Request.Write) {
             openWrites.put(number, call);
-            call.writesSeen = writes;
+            call.writesSeen = writeCount;
         }
     }
 
-    /** Sends the oldest open write again if {@link #LATER_WRITES} requires it. */
-    private void hurryOldest(long nowNanos) {
+    /** Sends the oldest open write again if more than {@link #RESEND_AFTER_WRITES} writes have arrived since. */
+    private void resendOldestWrite(long nowNanos) {
         Map.Entry<Long, OpenCall> oldest = openWrites.firstEntry();
-        if (oldest != null && writes - oldest.getValue().writesSeen > LATER_WRITES) {
-            oldest.getValue().writesSeen = writes;
-            bring(oldest.getValue(), nowNanos);
+        if (oldest != null && writeCount - oldest.getValue().writesSeen > RESEND_AFTER_WRITES) {
+            oldest.getValue().writesSeen = writeCount;
+            sendToLeader(oldest.getValue(), nowNanos);
         }
     }
 
@@ -247,9 +257,10 @@ public final class Gateway {
         return call.call.request() instanceof Request.KeepAlive;
     }
 
-    private void bring(OpenCall call, long nowNanos) {
+    /** Sends the call to the current leader and schedules its retry. If there is no leader, the call waits for one until it times out. */
+    private void sendToLeader(OpenCall call, long nowNanos) {
         int leader = lastLeader;
-        if (leader == 0 || isOver(call, nowNanos)) {
+        if (leader == 0 || hasTimedOut(call, nowNanos)) {
             schedule(call, call.deadlineNanos);
             return;
         }
@@ -257,14 +268,14 @@ public final class Gateway {
         call.sentSequence = lastSequence;
         boolean wasSent = call.everSent;
         call.everSent = true;
-        call.waitsLeft = WAITS_FOR_LINE;
+        call.busyLinkWaitsLeft = MAX_BUSY_LINK_WAITS;
         long waitLeftMs = Math.max(0, (call.waitEndNanos - nowNanos) / 1_000_000);
-        // No answer to a keep-alive is expected while it waits, and there is one for each session.
+        // Delay the retry of a keep-alive by its wait. No answer is due before, and every session has one open.
         long quietNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
-        // A call cannot get lost on the way to this replica's own duties. They only drop it if they have no capacity.
-        long retryNanos = leader == self
-                ? quietNanos + LAST_RETRY_NANOS
-                : Math.min(quietNanos + call.retryNanos, LAST_RETRY_NANOS);
+        // Retry rarely if this replica leads: the call cannot get lost on a network, and is dropped only under
+        // overload.
+        long retryNanos =
+                leader == self ? quietNanos + MAX_RETRY_NANOS : Math.min(quietNanos + call.retryNanos, MAX_RETRY_NANOS);
         scheduleRetry(call, retryNanos, nowNanos);
         long answeredBelow = openWrites.isEmpty() ? lastNumber + 1 : openWrites.firstKey();
         RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);
@@ -273,7 +284,8 @@ public final class Gateway {
             return;
         }
         Problem notSent = host.forward(leader, lastSequence, requestId, call.call, waitLeftMs);
-        // An earlier attempt may have had an effect. Then the call waits for a leader that can tell.
+        // Fail a call that cannot be forwarded, unless an earlier attempt may have changed something. Such a call waits
+        // for a leader that can report its outcome.
         if (notSent != null && (!wasSent || call.call.request() instanceof Request.Read)) {
             close(call.callId);
             host.respond(call.callId, new Reply.Failed(notSent));
@@ -285,14 +297,14 @@ public final class Gateway {
     }
 
     private void schedule(OpenCall call, long dueNanos) {
-        if (open.containsKey(call.callId)) {
-            due.remove(call);
+        if (openCalls.containsKey(call.callId)) {
+            callsByDueTime.remove(call);
             call.dueNanos = dueNanos;
-            due.add(call);
+            callsByDueTime.add(call);
         }
     }
 
-    /** One term of a leader. {@code sequence} is that of its proposal number. */
+    /** One term of a leader: the leader's id, and the sequence of its proposal number. */
     public record Leadership(int leader, long sequence) {}
 
     /**
@@ -303,23 +315,23 @@ public final class Gateway {
      * @param number the call's number in its {@link RequestId}
      * @param respond answers the client, given the client's call id
      */
-    public void answered(long callIncarnation, long number, Leadership by, Reply reply, LongConsumer respond) {
+    public void answered(long callIncarnation, long number, Leadership term, Reply reply, LongConsumer respond) {
         OpenCall call = find(callIncarnation, number);
         if (call == null) {
             return;
         }
-        if (!isBeforeLog(reply) || wasBroughtLast(call, by)) {
+        if (!isRefusedBeforeLog(reply) || wasLastSentTo(call, term)) {
             close(call.callId);
             respond.accept(call.callId);
         }
     }
 
     private @Nullable OpenCall find(long callIncarnation, long number) {
-        OpenCall call = numbered.get(number);
+        OpenCall call = callsByNumber.get(number);
         return call == null || call.incarnation != callIncarnation ? null : call;
     }
 
-    private static boolean wasBroughtLast(OpenCall call, Leadership to) {
+    private static boolean wasLastSentTo(OpenCall call, Leadership to) {
         return call.sentTo == to.leader() && call.sentSequence == to.sequence();
     }
 
@@ -328,46 +340,47 @@ public final class Gateway {
      * the cell has executed calls of a process with a higher number, or it may soon no longer know whether this call
      * was executed.
      */
-    public void renumber(long callIncarnation, long number, Leadership by, long nowNanos) {
+    public void renumber(long callIncarnation, long number, Leadership term, long nowNanos) {
         OpenCall call = find(callIncarnation, number);
-        if (call != null && wasBroughtLast(call, by)) {
-            giveNumber(call, lastNumber + 1);
+        if (call != null && wasLastSentTo(call, term)) {
+            assignNumber(call, lastNumber + 1);
             schedule(call, nowNanos);
         }
     }
 
-    /** Notes that {@code leader} holds a call back. {@code awaited} says in words what it waits for. */
-    public void delayed(long callIncarnation, long number, int leader, String awaited) {
+    /** Notes that {@code leader} holds a call back. {@code delayReason} says in words what it waits for. */
+    public void delayed(long callIncarnation, long number, int leader, String delayReason) {
         OpenCall call = find(callIncarnation, number);
         if (call != null && call.sentTo == leader) {
-            call.awaited = awaited;
-            // It may wait for long, and delays no other command meanwhile.
-            call.leaveWindow();
+            call.delayReason = delayReason;
+            // Let other large writes go ahead: this call may wait for long, and delays no other command meanwhile.
+            call.leaveLargeWriteWindow();
         }
     }
 
-    private static boolean isBeforeLog(Reply reply) {
+    private static boolean isRefusedBeforeLog(Reply reply) {
         return reply instanceof Reply.Failed failed && failed.problem().code().isBeforeLog();
     }
 
     /**
-     * Raises this process's number if the cell has executed calls of process {@code known} of this replica, because the
-     * cell ignores processes with lower numbers. A process number starts with the time at which the data directory was
-     * created. So a process on older data has a higher number if the clock was behind when the current directory was
-     * created.
+     * Raises this process's incarnation number above {@code known}, if {@code known} is higher. The cell has executed calls of this replica
+     * under {@code known}, and ignores lower numbers.
+     *
+     * <p>Incarnation numbers start at the time at which the data directory was created. So an earlier process can have a higher number if
+     * the clock was behind when the current directory was created.
      */
     public void follow(long known) {
         if (known > incarnation) {
-            incarnation = numberAbove(known, process);
+            incarnation = numberAbove(known, initialIncarnation);
         }
     }
 
     /**
-     * The first number above {@code known} that belongs to {@code process}. All numbers of a process have the same
-     * remainder modulo {@link #PROCESSES}, so two processes never use the same number.
+     * The first number above {@code known} that belongs to {@code initialIncarnation}. All numbers of a process have the same
+     * remainder modulo {@link #INCARNATION_MODULUS}, so two processes never use the same number.
      */
-    static long numberAbove(long known, long process) {
-        return known + 1 + Math.floorMod(process - known - 1, PROCESSES);
+    static long numberAbove(long known, long initialIncarnation) {
+        return known + 1 + Math.floorMod(initialIncarnation - known - 1, INCARNATION_MODULUS);
     }
 
     /**
@@ -381,116 +394,122 @@ public final class Gateway {
     }
 
     private @Nullable OpenCall close(long callId) {
-        OpenCall closed = open.remove(callId);
+        OpenCall closed = openCalls.remove(callId);
         if (closed != null) {
             openWrites.remove(closed.number);
-            numbered.remove(closed.number);
-            due.remove(closed);
+            callsByNumber.remove(closed.number);
+            callsByDueTime.remove(closed);
             closed.place.giveBack();
-            closed.leaveWindow();
+            closed.leaveLargeWriteWindow();
         }
         return closed;
     }
 
     /**
-     * Called when {@code leader} rejected a call because it was sent to an earlier term. It now leads under
-     * {@code sequence}.
+     * Sends all open calls again after {@code leader} has rejected one that was addressed to its earlier term. {@code sequence} identifies
+     * the current term.
      */
     public void outdated(long callIncarnation, int leader, long sequence) {
-        boolean isOwn = callIncarnation == incarnation || callIncarnation == process;
+        boolean isOwn = callIncarnation == incarnation || callIncarnation == initialIncarnation;
         if (isOwn && leader == lastLeader && sequence > lastSequence) {
             lastSequence = sequence;
-            bringAllAnew();
+            markAllForResend();
         }
     }
 
-    /**
-     * Called when this replica stops leading. Its duties have dropped their calls, so all open calls are sent again.
-     */
+    /** Called when this replica stops leading. It has dropped the calls that it handled as the leader, so all open calls are sent again. */
     public void forgetOwnLeadership() {
         lastLeader = 0;
         lastSequence = 0;
-        bringAllAnew();
+        markAllForResend();
     }
 
-    private void bringAllAnew() {
+    private void markAllForResend() {
         leaderIsNew = true;
-        for (OpenCall call : open.values()) {
+        for (OpenCall call : openCalls.values()) {
             call.sentTo = 0;
-            call.awaited = null;
+            call.delayReason = null;
         }
     }
 
     /** Marks all open calls to be sent again if there is a new leader, or a new term of the same leader. */
-    private void noticeLeader() {
+    private void checkForNewLeader() {
         int leader = host.leader();
         if (leader != lastLeader || host.leaderSequence() > lastSequence) {
             lastLeader = leader;
             lastSequence = host.leaderSequence();
-            bringAllAnew();
+            markAllForResend();
         }
     }
 
     /** Sends calls to a new leader, retries unanswered calls and ends those that have timed out. */
     public void look(long nowNanos) {
-        noticeLeader();
+        checkForNewLeader();
         if (leaderIsNew && lastLeader != 0) {
             leaderIsNew = false;
-            bringToNewLeader(nowNanos);
+            sendAllToNewLeader(nowNanos);
         }
-        for (int left = DUE_AT_ONCE; left > 0 && restNanos(nowNanos) <= 0; left--) {
-            OpenCall call = due.first();
-            if (isOver(call, nowNanos)) {
+        for (int left = MAX_DUE_CALLS_PER_STEP; left > 0 && restNanos(nowNanos) <= 0; left--) {
+            OpenCall call = callsByDueTime.first();
+            if (hasTimedOut(call, nowNanos)) {
                 gone(call.callId);
-                host.respond(call.callId, new Reply.Failed(tooLate(call)));
-            } else if (call.large != null && call.waitsLeft > 0 && host.isLineBusy(lastLeader)) {
-                // The write comes back as a proposal, and its answer waits behind that.
-                call.waitsLeft--;
+                host.respond(call.callId, new Reply.Failed(timeoutProblem(call)));
+            } else if (call.largeWrite != null && call.busyLinkWaitsLeft > 0 && host.isLineBusy(lastLeader)) {
+                // Postpone the retry: the leader sends the write back as a proposal, and the answer queues behind that
+                // proposal.
+                call.busyLinkWaitsLeft--;
                 scheduleRetry(call, FIRST_RETRY_NANOS, nowNanos);
             } else {
-                call.retryNanos = Math.min(LAST_RETRY_NANOS, call.retryNanos * 2);
-                bring(call, nowNanos);
+                call.retryNanos = Math.min(MAX_RETRY_NANOS, call.retryNanos * 2);
+                sendToLeader(call, nowNanos);
             }
         }
         startLargeWrites(nowNanos);
     }
 
     /** Sends the open calls to a new leader. Many keep-alives are spread over the next steps instead, to keep this step short. */
-    private void bringToNewLeader(long nowNanos) {
-        boolean areMany = admission.keepAlives().used() > DUE_AT_ONCE;
-        for (OpenCall call : List.copyOf(open.values())) {
-            if (areMany && isKeepAlive(call) && call.sentTo == 0) {
+    private void sendAllToNewLeader(long nowNanos) {
+        boolean hasManyKeepAlives = admission.keepAlives().used() > MAX_DUE_CALLS_PER_STEP;
+        for (OpenCall call : List.copyOf(openCalls.values())) {
+            if (hasManyKeepAlives && isKeepAlive(call) && call.sentTo == 0) {
                 schedule(call, nowNanos);
             } else {
-                bringIfOpen(call, nowNanos);
+                sendIfUnsent(call, nowNanos);
             }
         }
     }
 
     /** The time until a call must be checked, if nothing happens before. */
     public long restNanos(long nowNanos) {
-        return due.isEmpty() ? Long.MAX_VALUE : due.first().dueNanos - nowNanos;
+        return callsByDueTime.isEmpty() ? Long.MAX_VALUE : callsByDueTime.first().dueNanos - nowNanos;
     }
 
-    /** Does nothing if the call was answered while other calls were being sent. */
-    private void bringIfOpen(OpenCall call, long nowNanos) {
-        if (call.sentTo == 0 && !call.waitsForTurn() && open.containsKey(call.callId) && !isOver(call, nowNanos)) {
-            bring(call, nowNanos);
+    /**
+     * Sends a call that the new leader has not got yet. Skips a call that is still queued, has timed out, or was answered while other calls
+     * were being sent.
+     */
+    private void sendIfUnsent(OpenCall call, long nowNanos) {
+        if (call.sentTo == 0
+                && !call.waitsForTurn()
+                && openCalls.containsKey(call.callId)
+                && !hasTimedOut(call, nowNanos)) {
+            sendToLeader(call, nowNanos);
         }
     }
 
-    private Problem tooLate(OpenCall call) {
+    private Problem timeoutProblem(OpenCall call) {
         if (call.waitsForTurn() && lastLeader != 0) {
             return new Problem(
                     ProblemCode.OVERLOADED, "too many large writes were before this one; nothing was done, try again");
         }
-        String what = "; nothing was changed, try again";
+        String advice = "; nothing was changed, try again";
         if (call.everSent && call.call.request() instanceof Request.Write) {
-            what = "; the write may have been done, retry it with the same Idempotency-Key to find out";
+            advice = "; the write may have been done, retry it with the same Idempotency-Key to find out";
         } else if (call.everSent && call.call.request() instanceof Request.Administer) {
-            what = "; the cell may have been changed, look at /v1/cell before you try again";
+            advice = "; the cell may have been changed, look at /v1/cell before you try again";
         }
-        String why = call.awaited == null ? "no leader answered in time" : "the leader waited for " + call.awaited;
-        return new Problem(ProblemCode.NO_LEADER, why + what);
+        String why =
+                call.delayReason == null ? "no leader answered in time" : "the leader waited for " + call.delayReason;
+        return new Problem(ProblemCode.NO_LEADER, why + advice);
     }
 }

@@ -19,51 +19,56 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a write from its arrival to its answer: past large changes, admission and the caches of clients, and through the log. */
+/**
+ * Handles a write at the leader, from its arrival to its answer. The write waits for conflicting large changes, passes admission control,
+ * waits until clients have invalidated their caches, and then goes into the log.
+ */
 final class WritePath {
-    /** Refuses a retry of a call that its replica has sent, or will send, again under another number. */
+    /** The refusal that is stored for the old request id of a renumbered call, so that a retry under the old id is never executed. */
     private static final Problem RENUMBERED =
             new Problem(ProblemCode.OVERLOADED, "this call was sent again under another number");
 
     private final StateMachine state;
     private final DutyHost host;
-    private final PendingCalls pending;
+    private final PendingCalls pendingCalls;
     private final Refusals refusals;
     private final ChunkScheduler chunks;
     private final WriteAdmission admission;
-    private final CacheGate gate;
-    private final ProposedWrites proposed;
+    private final CacheGate cacheGate;
+    private final ProposedWrites proposedWrites;
     private final ReadIndex readIndex;
 
-    /** The process of each replica that has sent the last write. */
-    private final Map<Integer, Long> processes = new HashMap<>();
+    /** For each replica id, the incarnation of the process that sent the latest write. */
+    private final Map<Integer, Long> lastIncarnations = new HashMap<>();
 
     WritePath(
             StateMachine state,
             DutyHost host,
-            PendingCalls pending,
+            PendingCalls pendingCalls,
             Refusals refusals,
             ChunkScheduler chunks,
             WriteAdmission admission,
-            CacheGate gate,
-            ProposedWrites proposed,
+            CacheGate cacheGate,
+            ProposedWrites proposedWrites,
             ReadIndex readIndex) {
         this.state = state;
         this.host = host;
-        this.pending = pending;
+        this.pendingCalls = pendingCalls;
         this.refusals = refusals;
         this.chunks = chunks;
         this.admission = admission;
-        this.gate = gate;
-        this.proposed = proposed;
+        this.cacheGate = cacheGate;
+        this.proposedWrites = proposedWrites;
         this.readIndex = readIndex;
     }
 
+    /** Refuses a write that has reached the leader, holds it back, or proposes it once no client caches what it changes. */
     void admit(PendingCall write) {
         RequestId requestId = write.requestId();
         forgetDeadProcess(requestId);
         Problem refused = refusals.find(write.key());
-        if ((refused == null && chunks.holdsBack(write)) || (isOvertaken(requestId) && host.renumber(requestId))) {
+        if ((refused == null && chunks.holdsBack(write))
+                || (hasOutdatedIncarnation(requestId) && host.renumber(requestId))) {
             return;
         } else if (RENUMBERED.equals(refused)) {
             // The replica may have missed the first request to renumber the call.
@@ -80,7 +85,7 @@ final class WritePath {
         if (refused == null) {
             write.noteIfNew(state);
             boolean mayWait = state.isAnyCaching();
-            refused = gate.write(write, () -> refuseIf(write, admission.propose(write, mayWait)));
+            refused = cacheGate.write(write, () -> refuseIf(write, admission.propose(write, mayWait)));
         }
         refuseIf(write, refused);
     }
@@ -92,39 +97,46 @@ final class WritePath {
     private boolean isUnauthorized(PendingCall write) {
         return state.refusalOfCaller(write.call()) != null
                 && !state.isRepeat(write.requestId(), write.call())
-                && !proposed.hasSameAs(write);
+                && !proposedWrites.hasSameAs(write);
     }
 
-    /** The refusal is a read of the state, so this leader must be current. If the state has changed meanwhile, the replica asks again. */
+    /**
+     * Refuses a write whose caller lacks the permission. This reads the state, so call it only once the leadership is confirmed. If the
+     * caller has gained the permission meanwhile, there is no answer, and the caller's replica retries.
+     */
     private void refuseUnauthorized(PendingCall write) {
-        if (!pending.contains(write.key())) {
+        if (!pendingCalls.contains(write.key())) {
             refuseIf(write, state.refusalOfCaller(write.call()));
         }
     }
 
-    /** Whether the cell has executed a call from a process of that replica with a higher number. It then executes none from this one. */
-    private boolean isOvertaken(RequestId requestId) {
+    /**
+     * Whether the cell has executed a call from a higher incarnation of the sending replica. If so, the cell executes no call of the
+     * incarnation in {@code requestId}.
+     */
+    private boolean hasOutdatedIncarnation(RequestId requestId) {
         return state.incarnationOf(requestId.replicaId()) > requestId.incarnation();
     }
 
     /**
-     * Drops the waiting calls of a dead process of the same replica that has a higher number. This happens if the replica restarted with a new
-     * data directory while its clock was behind. To execute one of them would make the cell forget the outcomes of the new process.
+     * Drops the waiting calls of the sending replica's previous process, if that process had a higher incarnation than the new one. This
+     * happens if the replica restarted with a new data directory while its clock was behind. Executing such a call would make the cell
+     * forget the outcomes of the new process.
      */
     private void forgetDeadProcess(RequestId requestId) {
-        Long last = processes.put(requestId.replicaId(), requestId.incarnation());
+        Long last = lastIncarnations.put(requestId.replicaId(), requestId.incarnation());
         if (last != null && last > requestId.incarnation()) {
-            pending.in(PendingCalls.Phase.HELD).stream()
+            pendingCalls.in(PendingCalls.Phase.HELD).stream()
                     .map(PendingCall::key)
                     .filter(key ->
                             key.replicaId() == requestId.replicaId() && key.incarnation() > requestId.incarnation())
-                    .forEach(pending::cancel);
+                    .forEach(pendingCalls::cancel);
         }
     }
 
     /**
-     * Answers that the write was not executed, and makes sure that its retries are not executed either. A write that was executed before gets
-     * no answer: its replica retries, and gets the stored outcome once the leader has capacity.
+     * If there is a {@code problem}, refuses the write, and remembers the refusal so that no retry is executed either. A write that was
+     * executed before gets no answer: its replica retries, and gets the stored outcome once the leader has capacity.
      */
     private void refuseIf(PendingCall write, @Nullable Problem problem) {
         if (problem != null && !state.isRepeat(write.requestId(), write.call())) {
@@ -136,11 +148,11 @@ final class WritePath {
     /**
      * Called after a write of this term was applied. Returns the call that gets {@code reply}, or null if none does.
      *
-     * @param reply null if the write has to wait for chunks, which may be its own
+     * @param reply null if the write has to wait until a large change has been applied in chunks. The write may itself be that change
      */
     @Nullable
     PendingCall applied(CallKey key, @Nullable Reply reply) {
-        PendingCall write = proposed.remove(key);
+        PendingCall write = proposedWrites.remove(key);
         if (reply == null) {
             // A write whose client has given up must not be proposed again.
             if (write != null && !write.isAbandoned()) {
@@ -149,8 +161,8 @@ final class WritePath {
             return null;
         }
         write = write == null ? chunks.remove(key) : write;
-        if (write != null && wasPassedOver(write, reply) && host.renumber(write.requestId())) {
-            // If the replica misses the request to renumber, it sends the old number again.
+        if (write != null && wasSkippedAsPossibleRepeat(write, reply) && host.renumber(write.requestId())) {
+            // Remember the old number: the replica sends it again if it misses the request to renumber.
             refusals.put(key, RENUMBERED);
             return null;
         }
@@ -161,7 +173,7 @@ final class WritePath {
      * Whether the cell did not execute a new call because it could not rule out an earlier execution. This happens if too many later calls, or
      * a call from a process with a higher number, came before it in the log.
      */
-    private static boolean wasPassedOver(PendingCall write, Reply reply) {
+    private static boolean wasSkippedAsPossibleRepeat(PendingCall write, Reply reply) {
         return write.isNew()
                 && reply instanceof Reply.Failed failed
                 && failed.problem().code() == ProblemCode.NO_LEADER;

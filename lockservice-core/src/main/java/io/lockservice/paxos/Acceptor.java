@@ -22,16 +22,16 @@ import java.util.List;
  */
 final class Acceptor {
     /**
-     * An acceptor ignores slots that are further after the chosen prefix. No leader opens as many, and it limits the
-     * memory.
+     * An acceptor ignores a slot that is more than this many slots after the chosen prefix. This limits its memory, and no leader opens so
+     * many slots.
      */
     private static final long MAX_SLOTS_AHEAD = 100_000;
 
-    /** Values after the chosen prefix may always take this much memory, even if the window is smaller. */
+    /** The minimum memory for values after the chosen prefix. It applies if the log window's own limit is smaller. */
     static final long LEAST_AHEAD_BYTES = 1 << 20;
 
-    /** The holder of a recovered lease, if the journal does not show which replica has it. */
-    private static final int UNKNOWN = -1;
+    /** The value of {@link #leaseHolder} after a restart, if the journal does not show which replica has the lease. */
+    private static final int UNKNOWN_HOLDER = -1;
 
     private final int self;
     private final Settings settings;
@@ -40,14 +40,14 @@ final class Acceptor {
     private ProposalNumber promised = ProposalNumber.NONE;
 
     /**
-     * The last number that was promised to its proposer. A restart may raise {@link #promised} above it, to the number of
-     * an entry that was learned from a peer.
+     * The last proposal number for which this acceptor has made and journaled a promise. A restart may raise {@link #promised} above it, to
+     * the number of an entry that was learned from a peer.
      */
-    private ProposalNumber given = ProposalNumber.NONE;
+    private ProposalNumber journaledPromise = ProposalNumber.NONE;
 
     private ProposalNumber durablyPromised = ProposalNumber.NONE;
     private final LeaseLength leaseLength;
-    private long grantedMs;
+    private long grantedLeaseMs;
     private int leaseHolder;
     private long leaseEndNanos;
 
@@ -67,8 +67,8 @@ final class Acceptor {
     /** Recovers a promise from the journal. */
     void recoverPromise(ProposalNumber number) {
         rejectBelow(number);
-        if (number.isAbove(given)) {
-            given = number;
+        if (number.isAbove(journaledPromise)) {
+            journaledPromise = number;
             durablyPromised = number;
         }
     }
@@ -82,28 +82,28 @@ final class Acceptor {
 
     /** Journals the last promise, if there is one. */
     void persistPromise() {
-        if (!given.equals(ProposalNumber.NONE)) {
-            host.persist(new LogRecord.Promised(given));
+        if (!journaledPromise.equals(ProposalNumber.NONE)) {
+            host.persist(new LogRecord.Promised(journaledPromise));
         }
     }
 
     /** Ends recovery. A lease of {@code earlierLeaseMs} that was granted before the restart may still be valid. */
     void recovered(long earlierLeaseMs, long nowNanos) {
-        if (promised.isAbove(given)) {
+        if (promised.isAbove(journaledPromise)) {
             // Either proposer may hold the lease: up to version 8, an acceptor followed a learned number without
             // journaling a promise.
-            grant(UNKNOWN, earlierLeaseMs, nowNanos);
-        } else if (!given.equals(ProposalNumber.NONE)) {
-            grant(given.replicaId(), earlierLeaseMs, nowNanos);
+            grant(UNKNOWN_HOLDER, earlierLeaseMs, nowNanos);
+        } else if (!journaledPromise.equals(ProposalNumber.NONE)) {
+            grant(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);
         }
     }
 
     /** Whether no other replica has a lease, so that this acceptor may promise a number to {@code candidate}. */
-    boolean willing(int candidate, long nowNanos) {
+    boolean mayPromiseTo(int candidate, long nowNanos) {
         return leaseHolder == 0 || leaseHolder == candidate || nowNanos - leaseEndNanos >= 0;
     }
 
-    /** This replica was paused for {@code nanos}. */
+    /** Records that this replica was paused for {@code nanos}, which affects the length of the leases that it grants. */
     void heldUp(long nanos) {
         leaseLength.heldUp(nanos);
     }
@@ -113,9 +113,9 @@ final class Acceptor {
         return leaseHolder == 0 ? 0 : Math.max(0, leaseEndNanos - nowNanos);
     }
 
-    /** The leader with this number gave up its lease. */
+    /** Ends the lease early, because the leader with this proposal number has given it up. */
     void endLease(ProposalNumber number) {
-        if (number.equals(given) && leaseHolder != UNKNOWN) {
+        if (number.equals(journaledPromise) && leaseHolder != UNKNOWN_HOLDER) {
             leaseHolder = 0;
         }
     }
@@ -124,7 +124,7 @@ final class Acceptor {
     void prepare(int from, PaxosMessage.Prepare prepare, long nowNanos) {
         ProposalNumber number = prepare.number();
         boolean lower = promised.isAbove(number);
-        if (lower || (number.isAbove(given) && !willing(from, nowNanos))) {
+        if (lower || (number.isAbove(journaledPromise) && !mayPromiseTo(from, nowNanos))) {
             host.send(from, new PaxosMessage.Rejected(number, promised));
             return;
         }
@@ -144,9 +144,9 @@ final class Acceptor {
 
     /** Promises a number, which must not be below the last promised one. */
     void promise(ProposalNumber number) {
-        if (number.isAbove(given)) {
+        if (number.isAbove(journaledPromise)) {
             rejectBelow(number);
-            given = number;
+            journaledPromise = number;
             persistPromise();
             host.whenDurable(() -> durablyPromised = number);
         }
@@ -157,27 +157,30 @@ final class Acceptor {
      * number was not adopted, because then the sender may not be the leader.
      */
     boolean accept(int from, PaxosMessage.Accept accept, long nowNanos) {
-        if (!adopt(from, accept.number(), false, nowNanos)) {
+        if (!adoptLeader(from, accept.number(), false, nowNanos)) {
             return false;
         }
         PaxosMessage.Accepted answer =
-                new PaxosMessage.Accepted(accept.number(), accept.round(), accept.slot(), grantedMs);
+                new PaxosMessage.Accepted(accept.number(), accept.round(), accept.slot(), grantedLeaseMs);
         if (hasRoomFor(accept.slot()) && store(new LogEntry(accept.slot(), accept.number(), accept.value()))) {
             host.whenDurable(() -> host.send(from, answer));
         }
         return true;
     }
 
-    /** Grants the lease for a round, if there is one. Returns false if the number was not adopted: the sender may not lead. */
+    /**
+     * Handles a heartbeat: grants the lease, and answers if the heartbeat asks for that. Returns false if the proposal number was not
+     * adopted, because then the sender may not be the leader.
+     */
     boolean heartbeat(int from, PaxosMessage.Heartbeat heartbeat, long nowNanos) {
-        if (!adopt(from, heartbeat.number(), heartbeat.knowsAllBefore(), nowNanos)) {
+        if (!adoptLeader(from, heartbeat.number(), heartbeat.knowsAllBefore(), nowNanos)) {
             return false;
         }
         if (heartbeat.round() == PaxosMessage.NO_ROUND) {
             return true;
         }
-        PaxosMessage answer =
-                new PaxosMessage.HeartbeatAnswer(heartbeat.number(), heartbeat.round(), log.durableSlot(), grantedMs);
+        PaxosMessage answer = new PaxosMessage.HeartbeatAnswer(
+                heartbeat.number(), heartbeat.round(), log.durableSlot(), grantedLeaseMs);
         if (durablyPromised.equals(promised)) {
             host.send(from, answer);
         } else {
@@ -193,15 +196,18 @@ final class Acceptor {
         Check.that(store(entry), "a leader's own slots are within reach");
     }
 
-    /** Grants the lease to the leader in this same replica, which has this number. */
+    /** Grants the lease to this replica itself, which leads under {@code number}. */
     void grantLease(ProposalNumber number, long nowNanos) {
         grant(self, settings.get(PAXOS_LEASE_MS), nowNanos);
     }
 
-    /** Never shortens the lease of a leader, because the leader may not know of the later grant. */
+    /**
+     * Grants the lease to {@code leader}. A running lease of that leader is never shortened, because the leader may not know of the later
+     * grant.
+     */
     private void grant(int leader, long leaseMs, long nowNanos) {
         long endNanos = nowNanos + leaseMs * 1_000_000;
-        if (leaseHolder == UNKNOWN) {
+        if (leaseHolder == UNKNOWN_HOLDER) {
             // The recovered lease may be this leader's, so it must not get shorter.
             leaseHolder = leader;
         }
@@ -226,19 +232,19 @@ final class Acceptor {
      * Follows the leader with this number, and grants it the lease. While the lease of a third replica lasts, the sender must show that
      * it {@linkplain PaxosMessage.Heartbeat#knowsAllBefore knows all earlier slots}.
      */
-    private boolean adopt(int from, ProposalNumber number, boolean knowsAllBefore, long nowNanos) {
+    private boolean adoptLeader(int from, ProposalNumber number, boolean knowsAllBefore, long nowNanos) {
         if (promised.isAbove(number)) {
             host.send(from, new PaxosMessage.Rejected(number, promised));
             return false;
         }
         Check.that(number.replicaId() == from && from != self, "a number is used by the replica that issued it");
-        if (!knowsAllBefore && leaseHolder != self && !willing(from, nowNanos)) {
+        if (!knowsAllBefore && leaseHolder != self && !mayPromiseTo(from, nowNanos)) {
             return false;
         }
         promise(number);
         leaseLength.heard(number, nowNanos);
-        grantedMs = host.readsLeases(from) ? leaseLength.ms() : settings.get(PAXOS_LEASE_MS);
-        grant(from, grantedMs, nowNanos);
+        grantedLeaseMs = host.readsLeases(from) ? leaseLength.ms() : settings.get(PAXOS_LEASE_MS);
+        grant(from, grantedLeaseMs, nowNanos);
         return true;
     }
 

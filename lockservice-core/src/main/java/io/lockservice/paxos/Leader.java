@@ -23,9 +23,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Phase 2 of one leader: a pipeline of slots, each with a batch of commands. The leader counts the votes itself,
- * without separate learners. It writes to its own journal in parallel with its followers, and its own vote counts once
- * the entry is durable.
+ * Runs phase 2 of Paxos for one term of a leader: proposes a pipeline of slots, each with a batch of commands. The leader counts the votes
+ * itself, without separate learners. It writes to its own journal in parallel with its followers, and its own vote counts once the entry is
+ * durable.
  */
 final class Leader {
     /** A slot that was proposed and is not known to be chosen yet. */
@@ -34,20 +34,20 @@ final class Leader {
         final Set<Integer> votes = new TreeSet<>();
         final long sentNanos;
 
-        /** When the value was last repeated to a follower, by its id. */
-        private final Map<Integer, Long> repeatedNanos = new TreeMap<>();
+        /** For each follower id, when this slot's value was last sent again. */
+        private final Map<Integer, Long> resentNanosByFollower = new TreeMap<>();
 
         OpenSlot(LogEntry entry, long sentNanos) {
             this.entry = entry;
             this.sentNanos = sentNanos;
         }
 
-        void repeated(int follower, long nowNanos) {
-            repeatedNanos.put(follower, nowNanos);
+        void markResent(int follower, long nowNanos) {
+            resentNanosByFollower.put(follower, nowNanos);
         }
 
         boolean isOlderThan(long nanos, int follower, long nowNanos) {
-            return nowNanos - repeatedNanos.getOrDefault(follower, sentNanos) >= nanos;
+            return nowNanos - resentNanosByFollower.getOrDefault(follower, sentNanos) >= nanos;
         }
     }
 
@@ -55,10 +55,13 @@ final class Leader {
      * The longest time for which a configuration change may hold up commands, while too few of the new voters have the
      * whole log.
      */
-    private static final long LONGEST_DRAIN_NANOS = 1_000_000_000;
+    private static final long MAX_RECONFIGURE_WAIT_NANOS = 1_000_000_000;
 
-    /** If the new voters lack more slots than this, the change does not hold up commands: they would not catch up in time. */
-    static final long MOST_DRAINED_SLOTS = 1_000;
+    /**
+     * A configuration change holds up commands only if the new voters lag by at most this many slots. Otherwise they would not catch up in
+     * time.
+     */
+    static final long MAX_RECONFIGURE_LAG_SLOTS = 1_000;
 
     private final Membership membership;
     private final int self;
@@ -70,22 +73,22 @@ final class Leader {
     private final Proposer proposer;
     private final Rounds rounds;
     private final Followers followers;
-    private final TreeMap<Long, OpenSlot> open = new TreeMap<>();
+    private final TreeMap<Long, OpenSlot> openSlots = new TreeMap<>();
     private final CommandQueue queue;
     private final long electedNanos;
     private long chosenSlot;
     private long nextSlot;
     private boolean proposing;
-    private long progressNanos;
-    private long beatNanos;
-    private long toldNanos;
-    private long toldSlot;
-    private long awaitedSlot;
+    private long lastProgressNanos;
+    private long lastHeartbeatNanos;
+    private long lastAnnouncedNanos;
+    private long lastAnnouncedSlot;
+    private long slotToAnnounceAtOnce;
     private long barrierSlot;
     private long reconfiguredSlot;
-    private @Nullable Configuration wanted;
-    private boolean wantedAnyway;
-    private long wantedNanos;
+    private @Nullable Configuration pendingConfiguration;
+    private boolean isChangeForced;
+    private long changeRequestedNanos;
 
     Leader(Membership membership, int self, Settings settings, PaxosHost host, Parts parts, long nowNanos) {
         this.membership = membership;
@@ -102,20 +105,20 @@ final class Leader {
                 new BatchDelay(settings.get(PAXOS_GATHER_MS)));
         this.chosenSlot = parts.chosenSlot();
         this.electedNanos = nowNanos;
-        this.progressNanos = nowNanos;
+        this.lastProgressNanos = nowNanos;
         this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);
         this.followers = new Followers(membership, self);
-        followMembers(nowNanos);
+        updateFollowers(nowNanos);
     }
 
-    private void followMembers(long nowNanos) {
+    private void updateFollowers(long nowNanos) {
         followers.follow(nowNanos).forEach(rounds::forget);
     }
 
     /**
-     * The configuration chosen in {@code slot} is now in force. Returns whether this leader may continue. It may if it
-     * proposed the change itself, because then no other replica can have proposed anything under the new configuration.
-     * It also may if the acceptors that promised are a majority of the new configuration.
+     * Called when the configuration chosen in {@code slot} takes effect. Returns whether this leader may continue. It may if it proposed
+     * the change itself, because then no other replica can have proposed anything under the new configuration. It also may if the acceptors
+     * that promised are a majority of the new configuration.
      */
     boolean reconfigured(long slot, long nowNanos) {
         boolean isOwn = proposing && slot > proposer.lastSlot();
@@ -123,8 +126,8 @@ final class Leader {
             return false;
         }
         reconfiguredSlot = slot;
-        beat(nowNanos);
-        followMembers(nowNanos);
+        sendHeartbeats(nowNanos);
+        updateFollowers(nowNanos);
         return true;
     }
 
@@ -133,7 +136,9 @@ final class Leader {
      * yet. Until then the cell needs the old voters.
      */
     boolean isReconfiguring() {
-        return wanted != null || barrierSlot != 0 || knownToQuorumOf(membership.configuration()) < reconfiguredSlot;
+        return pendingConfiguration != null
+                || barrierSlot != 0
+                || slotKnownToQuorumOf(membership.configuration()) < reconfiguredSlot;
     }
 
     /**
@@ -149,10 +154,10 @@ final class Leader {
             return false;
         }
         Check.that(membership.configuration().canBecome(next), "one voter changes at a time");
-        wanted = next;
-        wantedAnyway = anyway;
-        wantedNanos = nowNanos;
-        beat(nowNanos);
+        pendingConfiguration = next;
+        isChangeForced = anyway;
+        changeRequestedNanos = nowNanos;
+        sendHeartbeats(nowNanos);
         return true;
     }
 
@@ -161,10 +166,10 @@ final class Leader {
      * new majorities share a voter: that voter may have accepted the last slot without having the ones before it.
      */
     private boolean isKnownToMajorityOf(Configuration next) {
-        return open.isEmpty() && knownToQuorumOf(next) >= nextSlot - 1;
+        return openSlots.isEmpty() && slotKnownToQuorumOf(next) >= nextSlot - 1;
     }
 
-    private long knownToQuorumOf(Configuration next) {
+    private long slotKnownToQuorumOf(Configuration next) {
         Map<Integer, Long> known = followers.reachedIn(next);
         known.put(self, learner.durableSlot());
         return next.reachedByQuorum(known, -1);
@@ -187,27 +192,27 @@ final class Leader {
         return number;
     }
 
-    /** Whether this leader has learned what its acceptors knew to be chosen, and so may propose. */
+    /** Whether this leader may propose. It may once it has learned every slot that its acceptors reported as chosen. */
     boolean isProposing() {
         return proposing;
     }
 
     /**
-     * Queues a command for one of the next slots. Returns false if the queue is full. If the command is not urgent, it waits for
-     * another one or for the next {@link #tick}, and saves a slot of its own.
+     * Queues a command for one of the next slots. Returns false if the queue is full. A command that is not urgent waits for another
+     * command or for the next {@link #tick}, so that it can share a slot.
      */
     boolean propose(byte[] command, boolean isUrgent, int work) {
         return queue.offer(command, isUrgent, work);
     }
 
-    /** This replica has learned everything up to {@code slot}. Starts to propose if nothing is missing. */
+    /** Called when this replica has learned all slots up to {@code slot}. Starts to propose if nothing is missing. */
     void caughtUpTo(long slot, long nowNanos) {
         if (proposing) {
             return;
         }
         if (slot > chosenSlot) {
             chosenSlot = slot;
-            progressNanos = nowNanos;
+            lastProgressNanos = nowNanos;
         }
         if (slot < proposer.chosenSlot()) {
             return;
@@ -223,13 +228,13 @@ final class Leader {
      */
     private void proposeAccepted(long nowNanos) {
         while (barrierSlot == 0 && nextSlot <= proposer.lastSlot()) {
-            open(proposer.valueFor(nextSlot), nowNanos);
+            openSlot(proposer.valueFor(nextSlot), nowNanos);
         }
     }
 
     /** Proposes waiting commands in the free slots of the pipeline. Called at the end of each step. */
     void flush(long nowNanos) {
-        if (open.isEmpty()) {
+        if (openSlots.isEmpty()) {
             queue.allChosen(nowNanos);
         }
         proposeWaiting(nowNanos);
@@ -247,18 +252,19 @@ final class Leader {
      * followers have just granted the lease when they accepted the value.
      */
     private void announce(long nowNanos) {
-        boolean isNews = toldSlot < chosenSlot && open.isEmpty() && gatheringNanos(nowNanos) == 0;
-        boolean isDue = isNews
+        boolean hasUnannouncedSlots =
+                lastAnnouncedSlot < chosenSlot && openSlots.isEmpty() && gatheringNanos(nowNanos) == 0;
+        boolean isDue = hasUnannouncedSlots
                 && settings.get(PAXOS_ANNOUNCE_MS) < settings.get(PAXOS_HEARTBEAT_MS)
-                && nowNanos - toldNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000;
-        if (isDue || toldSlot < awaitedSlot) {
-            tell(PaxosMessage.NO_ROUND, nowNanos);
+                && nowNanos - lastAnnouncedNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000;
+        if (isDue || lastAnnouncedSlot < slotToAnnounceAtOnce) {
+            broadcastHeartbeat(PaxosMessage.NO_ROUND, nowNanos);
         }
     }
 
-    /** See {@link Leadership#announceAtOnce}. */
+    /** Makes the next {@link #flush} tell the followers which slots are chosen. See {@link Leadership#announceAtOnce}. */
     void announceAtOnce() {
-        awaitedSlot = chosenSlot;
+        slotToAnnounceAtOnce = chosenSlot;
     }
 
     private void proposeWaiting(long nowNanos) {
@@ -266,35 +272,36 @@ final class Leader {
             return;
         }
         proposeAccepted(nowNanos);
-        Configuration next = wanted;
-        if (barrierSlot == 0 && next != null && (wantedAnyway || rounds.isAnsweredBy(next, wantedNanos))) {
+        Configuration next = pendingConfiguration;
+        if (barrierSlot == 0 && next != null && (isChangeForced || rounds.isAnsweredBy(next, changeRequestedNanos))) {
             if (isKnownToMajorityOf(next)) {
-                wanted = null;
-                open(Value.reconfigure(next), nowNanos);
-            } else if (knownToQuorumOf(next) >= nextSlot - MOST_DRAINED_SLOTS) {
+                pendingConfiguration = null;
+                openSlot(Value.reconfigure(next), nowNanos);
+            } else if (slotKnownToQuorumOf(next) >= nextSlot - MAX_RECONFIGURE_LAG_SLOTS) {
                 return;
             }
         }
         while (barrierSlot == 0
-                && queue.isDue(open.size(), nowNanos)
-                && open.size() < settings.getInt(PAXOS_PIPELINE_SLOTS)) {
-            open(Value.batch(queue.nextBatch(nowNanos)), nowNanos);
+                && queue.isDue(openSlots.size(), nowNanos)
+                && openSlots.size() < settings.getInt(PAXOS_PIPELINE_SLOTS)) {
+            openSlot(Value.batch(queue.nextBatch(nowNanos)), nowNanos);
         }
     }
 
-    private void open(Value value, long nowNanos) {
+    /** Proposes {@code value} in the next slot (phase 2a): sends it to the followers, and writes it to this replica's journal. */
+    private void openSlot(Value value, long nowNanos) {
         LogEntry entry = new LogEntry(nextSlot++, number, value);
         OpenSlot slot = new OpenSlot(entry, nowNanos);
-        open.put(entry.slot(), slot);
+        openSlots.put(entry.slot(), slot);
         if (value.configuration() != null) {
             barrierSlot = entry.slot();
         }
         // One message for all followers, so that it is encoded only once.
-        PaxosMessage.Accept accept = acceptOf(slot, rounds.at(nowNanos));
-        if (toldSlot < chosenSlot) {
+        PaxosMessage.Accept accept = acceptMessageFor(slot, rounds.at(nowNanos));
+        if (lastAnnouncedSlot < chosenSlot) {
             // This Accept also tells the followers which slots are chosen, so they need no separate announcement.
-            toldNanos = nowNanos;
-            toldSlot = chosenSlot;
+            lastAnnouncedNanos = nowNanos;
+            lastAnnouncedSlot = chosenSlot;
         }
         for (int id : followers.ids()) {
             if (!followers.isSilent(id)) {
@@ -305,29 +312,30 @@ final class Leader {
         host.whenDurable(() -> vote(self, entry.slot()));
     }
 
-    private PaxosMessage.Accept acceptOf(OpenSlot slot, long round) {
+    private PaxosMessage.Accept acceptMessageFor(OpenSlot slot, long round) {
         return new PaxosMessage.Accept(number, round, slot.entry.slot(), slot.entry.value(), chosenSlot);
     }
 
-    /** A follower has accepted a value (phase 2b). */
+    /** Counts the vote of a follower that has accepted a value (phase 2b). */
     void accepted(int from, PaxosMessage.Accepted accepted, long nowNanos) {
         if (!accepted.number().equals(number)) {
             return;
         }
-        heard(from, accepted.round(), accepted.leaseMs(), nowNanos);
+        recordResponse(from, accepted.round(), accepted.leaseMs(), nowNanos);
         followers.accepted(from, accepted.slot(), nowNanos);
         vote(from, accepted.slot());
     }
 
+    /** Counts a vote for a slot. Slots are chosen in order, each once a majority has voted for it. */
     private void vote(int voter, long slotNumber) {
-        OpenSlot slot = open.get(slotNumber);
+        OpenSlot slot = openSlots.get(slotNumber);
         if (slot == null) {
             return;
         }
         slot.votes.add(voter);
-        while (!open.isEmpty()
-                && membership.configuration().isQuorum(open.firstEntry().getValue().votes)) {
-            LogEntry chosen = open.pollFirstEntry().getValue().entry;
+        while (!openSlots.isEmpty()
+                && membership.configuration().isQuorum(openSlots.firstEntry().getValue().votes)) {
+            LogEntry chosen = openSlots.pollFirstEntry().getValue().entry;
             Check.that(chosen.slot() == chosenSlot + 1, "slots are chosen in order", chosen.slot(), chosenSlot);
             chosenSlot++;
             if (chosenSlot == barrierSlot) {
@@ -345,13 +353,13 @@ final class Leader {
         }
         boolean wasSilent = followers.isSilent(from);
         followers.reached(from, answer.chosenSlot());
-        heard(from, answer.round(), answer.leaseMs(), nowNanos);
+        recordResponse(from, answer.round(), answer.leaseMs(), nowNanos);
         if (wasSilent) {
             resendTo(from, nowNanos);
         }
     }
 
-    private void heard(int from, long round, long leaseMs, long nowNanos) {
+    private void recordResponse(int from, long round, long leaseMs, long nowNanos) {
         if (followers.heard(from, leaseMs, nowNanos)) {
             rounds.answered(from, round, leaseMs);
         }
@@ -359,10 +367,10 @@ final class Leader {
 
     private void resendTo(int voter, long nowNanos) {
         long round = rounds.at(nowNanos);
-        for (OpenSlot slot : open.values()) {
+        for (OpenSlot slot : openSlots.values()) {
             if (!slot.votes.contains(voter)) {
-                host.send(voter, acceptOf(slot, round));
-                slot.repeated(voter, nowNanos);
+                host.send(voter, acceptMessageFor(slot, round));
+                slot.markResent(voter, nowNanos);
             }
         }
     }
@@ -371,46 +379,49 @@ final class Leader {
     void tick(long nowNanos) {
         followers.tick(chosenSlot, Leadership.silentAfterMs(settings) * 1_000_000, nowNanos);
         queue.hurry();
-        repeatOpen(nowNanos);
-        if (wanted != null && nowNanos - wantedNanos >= LONGEST_DRAIN_NANOS) {
-            wanted = null;
+        resendOpenSlots(nowNanos);
+        if (pendingConfiguration != null && nowNanos - changeRequestedNanos >= MAX_RECONFIGURE_WAIT_NANOS) {
+            pendingConfiguration = null;
         }
         // A pending configuration change depends on how far the followers are, so ask them at every check.
-        if (wanted != null || nowNanos - beatNanos >= heartbeatMs() * 1_000_000) {
-            beat(nowNanos);
+        if (pendingConfiguration != null || nowNanos - lastHeartbeatNanos >= heartbeatMs() * 1_000_000) {
+            sendHeartbeats(nowNanos);
         }
     }
 
     /** The time until something is due, if no message or command arrives before. */
     long restNanos(long nowNanos) {
-        if (!proposing || !open.isEmpty() || !queue.isEmpty() || wanted != null) {
+        if (!proposing || !openSlots.isEmpty() || !queue.isEmpty() || pendingConfiguration != null) {
             return 0;
         }
-        long beatInNanos = beatNanos + heartbeatMs() * 1_000_000 - nowNanos;
+        long beatInNanos = lastHeartbeatNanos + heartbeatMs() * 1_000_000 - nowNanos;
         long cutOffInNanos = confirmedNanos() + settings.get(PAXOS_LEASE_MS) * 2_000_000 + 1 - nowNanos;
-        long tellInNanos = toldSlot < chosenSlot
-                ? toldNanos + settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000 - nowNanos
+        long tellInNanos = lastAnnouncedSlot < chosenSlot
+                ? lastAnnouncedNanos + settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000 - nowNanos
                 : Long.MAX_VALUE;
         return Math.min(tellInNanos, Math.min(beatInNanos, cutOffInNanos));
     }
 
-    /** Short enough that no lease expires between two heartbeats, even if a follower grants shorter ones than this leader. */
+    /**
+     * Returns the heartbeat interval. It is short enough that no lease expires between two heartbeats, even if a follower grants shorter
+     * leases than this leader.
+     */
     private long heartbeatMs() {
         return Math.min(settings.get(PAXOS_HEARTBEAT_MS), followers.shortestLeaseMs() / 3);
     }
 
     /** Repeats the values that followers have not accepted in time. */
-    private void repeatOpen(long nowNanos) {
-        for (OpenSlot slot : open.values()) {
+    private void resendOpenSlots(long nowNanos) {
+        for (OpenSlot slot : openSlots.values()) {
             List<Integer> late = followers.ids().stream()
                     .filter(id -> isLate(slot, id, nowNanos))
                     .toList();
             if (!late.isEmpty()) {
-                // One message for all of them, so that it is encoded only once.
-                PaxosMessage.Accept accept = acceptOf(slot, rounds.at(nowNanos));
+                // One message for all late followers, so that it is encoded only once.
+                PaxosMessage.Accept accept = acceptMessageFor(slot, rounds.at(nowNanos));
                 late.forEach(id -> {
                     host.send(id, accept);
-                    slot.repeated(id, nowNanos);
+                    slot.markResent(id, nowNanos);
                 });
             }
         }
@@ -430,15 +441,15 @@ final class Leader {
     }
 
     /** Sends a heartbeat to all followers now, and asks them for an answer. */
-    void beat(long nowNanos) {
-        beatNanos = nowNanos;
+    void sendHeartbeats(long nowNanos) {
+        lastHeartbeatNanos = nowNanos;
         acceptor.grantLease(number, nowNanos);
-        tell(rounds.at(nowNanos), nowNanos);
+        broadcastHeartbeat(rounds.at(nowNanos), nowNanos);
     }
 
-    private void tell(long round, long nowNanos) {
-        toldNanos = nowNanos;
-        toldSlot = chosenSlot;
+    private void broadcastHeartbeat(long round, long nowNanos) {
+        lastAnnouncedNanos = nowNanos;
+        lastAnnouncedSlot = chosenSlot;
         PaxosMessage.Heartbeat heartbeat = new PaxosMessage.Heartbeat(
                 number, round, chosenSlot, proposer.lastSlot(), rounds.unsureNanos(nowNanos) / 1_000_000);
         followers.ids().forEach(voter -> host.send(voter, heartbeat));
@@ -464,10 +475,10 @@ final class Leader {
         return rounds.unsureNanos(nowNanos);
     }
 
-    /** The clock was unreliable until now: discards all leases and asks for new ones. */
+    /** Discards all leases and asks for new ones, because the clock was unreliable until now. */
     void loseLease(long nowNanos) {
         rounds.distrustClock(nowNanos);
-        beat(nowNanos);
+        sendHeartbeats(nowNanos);
     }
 
     /** Whether no majority has responded for two leases, so that this leader should step down. */
@@ -476,19 +487,19 @@ final class Leader {
     }
 
     /**
-     * Whether this leader cannot learn a slot that one of its acceptors reported as chosen. That acceptor may have
-     * restarted and know the slot only as accepted. A new phase 1 will then report it as such. Or the line from that acceptor
-     * is slow, and the cell would wait for the whole missing log.
+     * Whether this leader has tried for longer than a lease to learn a slot that an acceptor reported as chosen. There are two causes. The
+     * acceptor may have restarted and know the slot only as accepted, which a new phase 1 will report. Or the link from the acceptor is
+     * slow, and the cell would wait for the whole missing log.
      */
     boolean isStuck(long nowNanos) {
         return !proposing
-                && nowNanos - (host.lines().isBusy(proposer.mostAdvanced()) ? electedNanos : progressNanos)
+                && nowNanos - (host.lines().isBusy(proposer.mostAdvanced()) ? electedNanos : lastProgressNanos)
                         > settings.get(PAXOS_LEASE_MS) * 1_000_000;
     }
 
     /** Drops open slots and waiting commands, because this replica no longer leads. */
     void retire() {
-        open.clear();
+        openSlots.clear();
         queue.clear();
     }
 
@@ -499,7 +510,7 @@ final class Leader {
 
     /** Whether the oldest open slot lacks the vote of the {@link #successor}. That replica is then no faster than this one. */
     boolean waitsForSuccessor() {
-        return !open.isEmpty() && !open.firstEntry().getValue().votes.contains(successor());
+        return !openSlots.isEmpty() && !openSlots.firstEntry().getValue().votes.contains(successor());
     }
 
     /** Whether {@code replica} is a voter that responds and has nearly the whole log. */
@@ -507,7 +518,7 @@ final class Leader {
         return followers.canLead(replica, chosenSlot);
     }
 
-    /** Every follower has reported the slots up to this one. {@link Long#MAX_VALUE} if there are no followers. */
+    /** Returns the last slot that every follower has reported. {@link Long#MAX_VALUE} if there are no followers. */
     long slowestSlot() {
         return followers.slowestSlot();
     }

@@ -91,7 +91,7 @@ public final class Leadership {
         if (message instanceof PaxosMessage.Probe probe) {
             boolean willing = leader == null
                     && mayLead(isVoter, probe.chosenSlot())
-                    && acceptor.willing(from, nowNanos)
+                    && acceptor.mayPromiseTo(from, nowNanos)
                     && probe.chosenSlot() >= log.chosenSlot() - MOST_BEHIND_SLOTS;
             if (probe.chosenSlot() < log.chosenSlot()) {
                 // Lets the sender catch up: it may not know the leader, or that it was removed from the cell.
@@ -202,7 +202,7 @@ public final class Leadership {
     }
 
     private void probe(long nowNanos) {
-        PaxosMessage.Probe probe = election.probe(acceptor.willing(self, nowNanos), log.chosenSlot(), nowNanos);
+        PaxosMessage.Probe probe = election.probe(acceptor.mayPromiseTo(self, nowNanos), log.chosenSlot(), nowNanos);
         if (election.isWon()) {
             campaign(nowNanos);
             return;
@@ -219,7 +219,7 @@ public final class Leadership {
             // The leader that handed over may not know yet that this replica lost its data.
             return;
         }
-        if (!acceptor.willing(self, nowNanos)) {
+        if (!acceptor.mayPromiseTo(self, nowNanos)) {
             // A leader was active since the probe. A promise to this replica itself would break that leader's lease.
             return;
         }
@@ -260,7 +260,7 @@ public final class Leadership {
                 host,
                 new Leader.Parts(acceptor, learner, proposer, log.chosenSlot(), candidate.askedNanos()),
                 nowNanos);
-        leader.beat(nowNanos);
+        leader.sendHeartbeats(nowNanos);
         if (proposer.chosenSlot() > log.chosenSlot()) {
             learner.wantAtOnce(proposer.mostAdvanced(), proposer.chosenSlot(), nowNanos);
         }
@@ -474,7 +474,7 @@ public final class Leadership {
     /** Asks the followers to confirm the leadership now instead of with the next heartbeat. */
     public void confirm(long nowNanos) {
         if (leader != null) {
-            leader.beat(nowNanos);
+            leader.sendHeartbeats(nowNanos);
         }
     }
 

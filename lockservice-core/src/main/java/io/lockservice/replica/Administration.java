@@ -54,15 +54,9 @@ final class Administration {
         if (request instanceof Request.MoveLeader move) {
             moveLeader(requestId, move.replica(), nowNanos);
         } else if (Stream.concat(open.keySet().stream(), delayed.keySet().stream())
-                .noneMatch(each -> isSame(each, requestId))) {
+                .noneMatch(each -> each.isSameCallAs(requestId))) {
             change(requestId, new Delayed(request, nowNanos + WAIT_FOR_OTHERS_NANOS), nowNanos);
         }
-    }
-
-    private static boolean isSame(RequestId one, RequestId other) {
-        return one.replicaId() == other.replicaId()
-                && one.incarnation() == other.incarnation()
-                && one.callId() == other.callId();
     }
 
     private void moveLeader(RequestId requestId, int replica, long nowNanos) {

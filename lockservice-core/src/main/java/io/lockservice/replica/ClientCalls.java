@@ -101,7 +101,8 @@ final class ClientCalls implements GatewayHost {
                 && called.call().request() instanceof Request.Read;
         if (!stale) {
             long sinceNanos = hasEffect(called.call()) ? nowNanos - stalledNanos : nowNanos;
-            gateway.called(called.callId(), called.call(), called.orderingKey(), called.timeoutMs(), sinceNanos, nowNanos);
+            gateway.called(
+                    called.callId(), called.call(), called.orderingKey(), called.timeoutMs(), sinceNanos, nowNanos);
             return;
         }
         reads.whenRoom(() -> readHere(called));

@@ -33,9 +33,9 @@ import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Paxos;
 import io.lockservice.paxos.PaxosHost;
 import io.lockservice.paxos.PaxosMessage;
-import io.lockservice.replica.peers.PeerDiskSpace;
 import io.lockservice.replica.peers.FullHeaps;
 import io.lockservice.replica.peers.Links;
+import io.lockservice.replica.peers.PeerDiskSpace;
 import io.lockservice.replica.peers.PeerReport;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.settings.MemoryBudget;
@@ -167,7 +167,8 @@ public final class Replica {
         leadership = paxos.leadership();
         checkpoints = new CheckpointDuties(settings, recovered, state, paxos, outbox, links, forCheckpoints);
         preferred = new PreferredLeader(settings.priority(), settings.values().get(PAXOS_LEASE_MS), leadership);
-        diskSpace = new PeerDiskSpace(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
+        diskSpace =
+                new PeerDiskSpace(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
         heaps = new FullHeaps(self, paxos, state::firmHeapBytes, new HeapReports());
         levels = new VersionDuties(settings, state, paxos, versions, this::administered);
         identity = new CellIdentity(settings, recovered.backup() != null, paxos, state::level);

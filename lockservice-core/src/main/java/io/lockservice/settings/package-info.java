@@ -1,8 +1,8 @@
 /**
- * The numbers that an operator can set, and their values in one replica. Also the limits that follow from the size of its heap.
+ * The numeric settings of a replica, with their defaults and bounds. The limits that follow from the size of the heap are here too.
  *
- * <p>Every part of a replica reads its settings here. Values that are not numbers, such as addresses and paths, are in
- * the configuration of the server.
+ * <p>Every part of a replica reads its settings here. Values that are not numbers, such as addresses and paths, are in the configuration of
+ * the server.
  */
 @NullMarked
 package io.lockservice.settings;

@@ -1,8 +1,8 @@
 /**
- * Divides among the callers what they all need: {@link io.lockservice.share.FairLimiter} an amount, and {@link io.lockservice.share.FairQueue}
- * an order.
+ * Shares limited resources fairly among callers. {@link io.lockservice.share.FairLimiter} divides an amount, and
+ * {@link io.lockservice.share.FairQueue} decides whose turn is next.
  *
- * <p>Knows who a caller is, but not what is divided. Nothing here is replicated.
+ * <p>This package identifies callers, but does not know what the resources are. Nothing here is replicated.
  */
 @NullMarked
 package io.lockservice.share;

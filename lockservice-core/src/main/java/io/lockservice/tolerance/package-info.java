@@ -1,4 +1,6 @@
-/** Which replicas a cell can do without. The leader and {@code lockctl} share this rule. It is not offered to programs. */
+/**
+ * Computes which replicas a cell can lose and still work. The leader and {@code lockctl} share this rule. It is not offered to programs.
+ */
 @NullMarked
 package io.lockservice.tolerance;
 

@@ -29,7 +29,8 @@ final class LimitsTest {
     private static final Set<String> FORMATS = Set.of("CommandCodec", "StateRecords");
 
     /** No command depends on these. */
-    private static final Set<String> ESTIMATES = Set.of("WriteCostEstimator", "ObjectSizes", "ReadBytes", "StatusChanges");
+    private static final Set<String> ESTIMATES =
+            Set.of("WriteCostEstimator", "ObjectSizes", "ReadBytes", "StatusChanges");
 
     @Test
     void limitsThatReplicasMustShareAreThoseOfVersion1() throws ReflectiveOperationException {

@@ -79,7 +79,7 @@ class GatewayTest {
 
     @Test
     void aNewLeaderGetsWritesAtOnceAndManyKeepAlivesInSeveralSteps() {
-        int sessions = 2 * Gateway.DUE_AT_ONCE;
+        int sessions = 2 * Gateway.MAX_DUE_CALLS_PER_STEP;
         Gateway large = new Gateway(SELF, INCARNATION, sessions, WINDOW_BYTES, host);
         for (int id = 1; id <= sessions; id++) {
             large.called(id, ClientCall.of(new Request.KeepAlive("s" + id, 0, 0)), 5_000, 0, 0);
@@ -89,7 +89,7 @@ class GatewayTest {
         host.leader = 2;
         large.look(MS);
         assertEquals("2<-2001/2001", host.brought().get(0));
-        assertEquals(1 + Gateway.DUE_AT_ONCE, host.brought().size());
+        assertEquals(1 + Gateway.MAX_DUE_CALLS_PER_STEP, host.brought().size());
         assertEquals(0, large.restNanos(MS));
         large.look(2 * MS);
         assertEquals(1 + sessions, Set.copyOf(host.brought()).size());
@@ -135,7 +135,7 @@ class GatewayTest {
     void aWriteThatManyLaterOnesOvertakeIsRetriedAtOnce() {
         host.leader = 2;
         call(1, WRITE, 60_000, 0);
-        for (int i = 0; i <= Gateway.LATER_WRITES; i++) {
+        for (int i = 0; i <= Gateway.RESEND_AFTER_WRITES; i++) {
             call(2 + i, WRITE, 5_000, 0);
             answer(2 + i);
         }
@@ -265,7 +265,7 @@ class GatewayTest {
     void anOvertakenCallIsNotRetriedAfterItsDeadline() {
         host.leader = 2;
         call(1, WRITE, 1_000, 0);
-        for (int i = 0; i <= Gateway.LATER_WRITES; i++) {
+        for (int i = 0; i <= Gateway.RESEND_AFTER_WRITES; i++) {
             call(2 + i, WRITE, 5_000, 1_000);
             answer(2 + i);
         }

@@ -44,10 +44,10 @@ class AcceptorTest {
     void everyHeartbeatAndEveryAcceptRenewsTheLease() {
         heartbeat(OF_1, 0);
         heartbeat(OF_1, LEASE / 2);
-        assertFalse(acceptor.willing(2, LEASE));
+        assertFalse(acceptor.mayPromiseTo(2, LEASE));
         accept(OF_1, 1, LEASE);
-        assertFalse(acceptor.willing(2, 2 * LEASE - 1));
-        assertTrue(acceptor.willing(2, 2 * LEASE));
+        assertFalse(acceptor.mayPromiseTo(2, 2 * LEASE - 1));
+        assertTrue(acceptor.mayPromiseTo(2, 2 * LEASE));
     }
 
     @Test
@@ -71,25 +71,25 @@ class AcceptorTest {
     void aLeaderCanEndItsOwnLeaseButNotThatOfALaterLeader() {
         heartbeat(OF_2, 0);
         acceptor.endLease(OF_1);
-        assertFalse(acceptor.willing(1, 1));
+        assertFalse(acceptor.mayPromiseTo(1, 1));
         acceptor.endLease(OF_2);
-        assertTrue(acceptor.willing(1, 1));
+        assertTrue(acceptor.mayPromiseTo(1, 1));
     }
 
     @Test
     void afterARestartItPromisesNobodyElseForALease() {
         acceptor.recoverPromise(OF_1);
         acceptor.recovered(1_000, 0);
-        assertFalse(acceptor.willing(2, LEASE - 1));
-        assertFalse(acceptor.willing(3, LEASE - 1));
-        assertTrue(acceptor.willing(1, 0));
-        assertTrue(acceptor.willing(2, LEASE));
+        assertFalse(acceptor.mayPromiseTo(2, LEASE - 1));
+        assertFalse(acceptor.mayPromiseTo(3, LEASE - 1));
+        assertTrue(acceptor.mayPromiseTo(1, 0));
+        assertTrue(acceptor.mayPromiseTo(2, LEASE));
     }
 
     @Test
     void anAcceptorThatNeverPromisedMayPromiseAtOnce() {
         acceptor.recovered(1_000, 0);
-        assertTrue(acceptor.willing(2, 0));
+        assertTrue(acceptor.mayPromiseTo(2, 0));
     }
 
     @Test

@@ -87,7 +87,7 @@ class ReconfigurationTest {
     void commandsDoNotWaitForAVoterThatLagsFarBehind() {
         settleDown();
         cell.deliverOnly(sent -> sent.to() != kept || !carriesValues(sent.message()));
-        for (int slot = 0; slot <= Leader.MOST_DRAINED_SLOTS; slot++) {
+        for (int slot = 0; slot <= Leader.MAX_RECONFIGURE_LAG_SLOTS; slot++) {
             leader.propose("before");
             cell.run(1);
         }

@@ -73,7 +73,8 @@ final class ExitReportTest {
                 "cannot apply a command in slot 7 (java.lang.StackOverflowError). Keep the data directory, and see "
                         + "docs/running/point-in-time.md";
         assertEquals(new ExitReport(ExitStatus.FAILED, "stopped: " + line, true), ExitReport.ofStop(failed));
-        assertEquals(new ExitReport(ExitStatus.REFUSED_DATA, "cannot start: " + line, true), ExitReport.ofStart(failed));
+        assertEquals(
+                new ExitReport(ExitStatus.REFUSED_DATA, "cannot start: " + line, true), ExitReport.ofStart(failed));
 
         ExitReport full = ExitReport.ofStart(CommandFailed.inSlot(7, new OutOfMemoryError("Java heap space")));
         assertEquals(ExitStatus.INVALID, full.status());
@@ -90,7 +91,8 @@ final class ExitReportTest {
     @Test
     void aBugHasAStackTraceAndARestart() {
         assertEquals(
-                new ExitReport(ExitStatus.FAILED, "stopped: bug", true), ExitReport.ofStop(new IllegalStateException("bug")));
+                new ExitReport(ExitStatus.FAILED, "stopped: bug", true),
+                ExitReport.ofStop(new IllegalStateException("bug")));
     }
 
     @Test

@@ -75,7 +75,8 @@ final class KilledServerTest {
 
     private static List<Remains.Copy> steps(LocalReplicas cell, BooleanSupplier isDone) throws Exception {
         Remains remains = new Remains(cell.data(1));
-        ReplicaServer server = BlockingFutures.on(ReplicaServer.start(cell.config(), 1, remains.observed(), failure -> {}));
+        ReplicaServer server =
+                BlockingFutures.on(ReplicaServer.start(cell.config(), 1, remains.observed(), failure -> {}));
         try {
             LocalReplicas.await("the start is over", isDone);
             List<Remains.Copy> steps = remains.end();

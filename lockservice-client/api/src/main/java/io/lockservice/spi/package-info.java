@@ -1,4 +1,4 @@
-/** How {@link io.lockservice.LockService} finds its implementation. Not for programs. */
+/** Connects the interface {@link io.lockservice.LockService} to the client that implements it. Not for programs. */
 @NullMarked
 package io.lockservice.spi;
 

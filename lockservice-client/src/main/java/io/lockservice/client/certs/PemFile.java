@@ -9,17 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
-import java.util.Set;
 
 /** A file with certificates or a key. Others never see it half written. */
 record PemFile(Path path) {
-    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     private static final int LINE_LENGTH = 64;
 
     boolean exists() {
@@ -63,7 +59,7 @@ record PemFile(Path path) {
 
     /** Only the owner of the file can read it. Fails if the file exists. */
     void write(PrivateKey key) {
-        write(text("PRIVATE KEY", key.getEncoded()), FileReplacement.initialMode(path, OWNER_ONLY));
+        write(text("PRIVATE KEY", key.getEncoded()), FileReplacement.privateFileMode(path));
     }
 
     void delete() {

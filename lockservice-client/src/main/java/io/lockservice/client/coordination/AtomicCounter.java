@@ -36,7 +36,7 @@ public final class AtomicCounter {
 
     /** Returns the current number. */
     public Future<Long> get() {
-        return register.get().map(value -> number(value.map(AtomicRegister.Value::content)));
+        return register.get().map(value -> parseNumber(value.map(AtomicRegister.Value::content)));
     }
 
     /** Adds 1 and returns the new number. */
@@ -51,11 +51,11 @@ public final class AtomicCounter {
      *     a {@code long}
      */
     public Future<Long> addAndGet(long delta) {
-        return register.update(content -> Buffer.buffer(Long.toString(Math.addExact(number(content), delta))))
+        return register.update(content -> Buffer.buffer(Long.toString(Math.addExact(parseNumber(content), delta))))
                 .map(value -> Long.parseLong(value.text()));
     }
 
-    private long number(Optional<Buffer> content) {
+    private long parseNumber(Optional<Buffer> content) {
         try {
             return content.isEmpty()
                     ? 0

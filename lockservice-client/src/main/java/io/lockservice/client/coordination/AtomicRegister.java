@@ -36,8 +36,8 @@ public final class AtomicRegister {
 
     private final LockServiceClient client;
     private final String name;
-    private final @Nullable HeldLock fence;
-    private final Duration settling;
+    private final @Nullable HeldLock fencingLock;
+    private final Duration settlingTime;
 
     /**
      * A value with its version.
@@ -53,11 +53,12 @@ public final class AtomicRegister {
         }
     }
 
-    private AtomicRegister(LockServiceClient client, String name, @Nullable HeldLock fence, Duration settling) {
+    private AtomicRegister(
+            LockServiceClient client, String name, @Nullable HeldLock fencingLock, Duration settlingTime) {
         this.client = client;
         this.name = name;
-        this.fence = fence;
-        this.settling = settling;
+        this.fencingLock = fencingLock;
+        this.settlingTime = settlingTime;
     }
 
     /** Returns the register stored in the file {@code name}. The first write creates the file and its directories. */
@@ -70,15 +71,18 @@ public final class AtomicRegister {
      * is lost with {@code sequencer-invalid}, even if this program still believes it holds the lock.
      */
     public AtomicRegister fencedBy(HeldLock lock) {
-        return new AtomicRegister(client, name, lock, settling);
+        return new AtomicRegister(client, name, lock, settlingTime);
     }
 
-    /** Returns the same register with another settling time: 0 to 9 minutes, by default 1 minute. */
+    /**
+     * Returns a view of this register with another settling time, which is how long a write with an unknown outcome is retried: 0 to 9
+     * minutes, by default 1 minute.
+     */
     public AtomicRegister settlingWithin(Duration value) {
         if (value.isNegative() || value.compareTo(Operation.REPEATABLE) > 0) {
             throw new IllegalArgumentException("the settling time must be 0 to 9 minutes, not " + value);
         }
-        return new AtomicRegister(client, name, fence, value);
+        return new AtomicRegister(client, name, fencingLock, value);
     }
 
     /** Returns the name of the file. */
@@ -129,24 +133,24 @@ public final class AtomicRegister {
      * @return the value written
      */
     public Future<Value> update(Function<Optional<Buffer>, Buffer> change) {
-        Backoff pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
-        return client.loop().call(() -> update(change, pauses, 0));
+        Backoff backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        return client.loop().call(() -> update(change, backoff, 0));
     }
 
-    private Future<Value> update(Function<Optional<Buffer>, Buffer> change, Backoff pauses, int failures) {
-        return get().compose(now -> {
-            Buffer content = change.apply(now.map(Value::content));
-            return compareAndSet(now, content).compose(done -> {
+    private Future<Value> update(Function<Optional<Buffer>, Buffer> change, Backoff backoff, int failures) {
+        return get().compose(current -> {
+            Buffer content = change.apply(current.map(Value::content));
+            return compareAndSet(current, content).compose(done -> {
                 if (done.isPresent()) {
                     return Future.succeededFuture(done.get());
                 }
-                Promise<Value> later = Promise.promise();
-                int lost = failures + 1;
+                Promise<Value> retryResult = Promise.promise();
+                int conflicts = failures + 1;
                 client.loop()
                         .after(
-                                pauses.delayMs(lost),
-                                () -> update(change, pauses, lost).onComplete(later));
-                return later.future();
+                                backoff.delayMs(conflicts),
+                                () -> update(change, backoff, conflicts).onComplete(retryResult));
+                return retryResult.future();
             });
         });
     }
@@ -154,13 +158,14 @@ public final class AtomicRegister {
     private Future<Value> write(Buffer content, UnaryOperator<ApiCall<Stat>> condition) {
         Objects.requireNonNull(content, "there is no content to write");
         ApiCall<Stat> fenced = NodeApi.writeFile(name, content.getBytes(), true, false)
-                .fencedBy(fence == null ? null : fence.sequencer());
+                .fencedBy(fencingLock == null ? null : fencingLock.sequencer());
         return client.loop().call(() -> {
-            if (fence != null && !fence.isHeld()) {
-                return Future.failedFuture(
-                        new LockServiceException("lock-lost", fence.name() + " is not held, so nothing was written"));
+            if (fencingLock != null && !fencingLock.isHeld()) {
+                return Future.failedFuture(new LockServiceException(
+                        "lock-lost", fencingLock.name() + " is not held, so nothing was written"));
             }
-            return RetriedWrite.write(client, condition.apply(fenced), settling).map(stat -> value(content, stat));
+            return RetriedWrite.write(client, condition.apply(fenced), settlingTime)
+                    .map(stat -> value(content, stat));
         });
     }
 

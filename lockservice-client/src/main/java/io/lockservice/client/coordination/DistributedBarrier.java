@@ -21,7 +21,7 @@ import java.util.Optional;
  * most once: if the outcome is unknown, the client retries for up to a minute to find it out. Thread-safe. Futures complete as
  * {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class DistributedBarrier {
     private static final long NOT_SEEN = -1;
 
@@ -39,12 +39,13 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Closes the barrier until {@link #remove}, also if it is closed for a session already.
+     * Closes the barrier until {@link #remove} is called. A barrier that {@link #setFor} has closed then no longer opens with the end of a
+     * session.
      *
      * @return true if it was open before. Fails with {@code barrier-owned} if its node is an ephemeral file of one session
      */
     public Future<Boolean> set() {
-        return client.loop().call(this::closedForGood);
+        return client.loop().call(this::closePermanently);
     }
 
     /**
@@ -63,7 +64,7 @@ public final class DistributedBarrier {
                         found -> {
                             if (found.stat().owner() != null
                                     && !session.id().equals(found.stat().owner())) {
-                                throw owned();
+                                throw ownedException();
                             }
                         },
                         RetriedWrite.DEFAULT))
@@ -72,7 +73,7 @@ public final class DistributedBarrier {
 
     /** Opens the barrier. Succeeds also if it is already open. */
     public Future<Void> remove() {
-        // A delayed duplicate of the request could open a barrier that was closed in the meantime.
+        // Retry until the outcome is known: a delayed duplicate could open a barrier that was closed in the meantime.
         return client.loop()
                 .call(() -> RetriedWrite.write(client, NodeApi.deleteNode(name, false), RetriedWrite.DEFAULT)
                         .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null)));
@@ -85,11 +86,11 @@ public final class DistributedBarrier {
 
     /** Begins a wait that ends when the barrier is open, or at once if it already is. To block, call {@link Waiting#await} on it. */
     public Waiting<Void> whenOpen() {
-        return Waiting.in(client, name, "the wait at " + name, new Open());
+        return Waiting.in(client, name, "the wait at " + name, new OpenCondition());
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Starts to wait for the barrier to open, and returns without blocking.
      *
      * @deprecated the name looks as if it blocks; use {@link #whenOpen()}
      */
@@ -103,18 +104,18 @@ public final class DistributedBarrier {
         return name;
     }
 
-    private Future<Boolean> closedForGood() {
+    private Future<Boolean> closePermanently() {
         return write(NodeApi.writeFile(name, new byte[0], true, false).ifAbsent())
                 .compose(created -> created.isPresent()
                         ? Future.succeededFuture(true)
-                        : madeLasting().compose(lasts -> lasts ? Future.succeededFuture(false) : closedForGood()));
+                        : makePermanent().compose(lasts -> lasts ? Future.succeededFuture(false) : closePermanently()));
     }
 
     /**
-     * Content makes a {@link SharedEphemeralFile} permanent. It stays the same node: a new one would let the waiters pass. Returns false if
-     * the node has changed or is gone.
+     * Makes the barrier's {@link SharedEphemeralFile} permanent by writing content to it. The node is not replaced, because a new node
+     * would let the waiters pass. Returns false if the node has changed or is gone.
      */
-    private Future<Boolean> madeLasting() {
+    private Future<Boolean> makePermanent() {
         return client.call(NodeApi.getNode(name, true))
                 .future()
                 .compose(found -> {
@@ -123,20 +124,20 @@ public final class DistributedBarrier {
                         return Future.succeededFuture(true);
                     }
                     if (stat.owner() != null) {
-                        return Future.failedFuture(owned());
+                        return Future.failedFuture(ownedException());
                     }
                     byte[] content = found.bytes().length == 0 ? "set".getBytes(StandardCharsets.UTF_8) : found.bytes();
                     return write(NodeApi.writeFile(name, content, false, false).ifVersion(stat))
                             .compose(written -> written.filter(Stat::ephemeral).isPresent()
-                                    ? Future.failedFuture(owned())
+                                    ? Future.failedFuture(ownedException())
                                     : Future.succeededFuture(written.isPresent()));
                 })
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, false));
     }
 
     /**
-     * Empty if the write's condition does not hold. Settles an unknown outcome, because a delayed duplicate of the request could close a
-     * barrier that was opened in the meantime.
+     * Sends a conditional write; the result is empty if the condition does not hold. Retries until the outcome is known, because a delayed
+     * duplicate of the request could close a barrier that was opened in the meantime.
      */
     private Future<Optional<Stat>> write(ApiCall<Stat> conditional) {
         return RetriedWrite.write(client, conditional, RetriedWrite.DEFAULT)
@@ -144,23 +145,26 @@ public final class DistributedBarrier {
                 .recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, Optional.empty()));
     }
 
-    private LockServiceException owned() {
+    private LockServiceException ownedException() {
         return new LockServiceException(
                 "barrier-owned",
                 "the barrier " + name + " opens when the session that closed it ends, and that cannot be changed;"
                         + " close it again after it has opened");
     }
 
-    /** If the node is a different instance than at the last check, the barrier was open in between. */
-    private final class Open implements Waiting.Condition<Void> {
+    /**
+     * The condition that the barrier is open, or was open during the wait. If the node is a different instance than at the last check, the
+     * barrier was open in between.
+     */
+    private final class OpenCondition implements Waiting.Condition<Void> {
         private long instance = NOT_SEEN;
 
         @Override
-        public Future<Boolean> look() {
+        public Future<Boolean> isMet() {
             return RecipeNodes.read(client, name).map(found -> {
-                long now = found.map(node -> node.stat().instance()).orElse(NOT_SEEN);
-                boolean isOpen = now == NOT_SEEN || (instance != NOT_SEEN && now != instance);
-                instance = now;
+                long currentInstance = found.map(node -> node.stat().instance()).orElse(NOT_SEEN);
+                boolean isOpen = currentInstance == NOT_SEEN || (instance != NOT_SEEN && currentInstance != instance);
+                instance = currentInstance;
                 return isOpen;
             });
         }

@@ -12,23 +12,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a fixed number of programs start a round together and finish it together. {@link #enterAsync} waits until enough programs
- * have entered, {@link Pass#leaveAsync} until all of them have left. After that the next round can start.
+ * Lets a fixed number of programs start a round together and finish it together. {@link #enterAsync} waits until enough programs have
+ * entered, {@link Pass#leaveAsync} until all of them have left. After that the next round can start.
  *
- * <p>Every waiting program holds a lock in {@code name/in}, so a program that dies while it waits does not count. One
- * transaction chooses the members of the round, and writes them to {@code name/round}. They proceed when each has seen that or has
- * died. Programs that come later, or exceed the number, wait for the next round. The cell deletes all these nodes when the last
- * program has left or died.
+ * <p>Every waiting program holds a lock in {@code name/in}, so a program that dies while it waits does not count. One transaction chooses
+ * the members of the round, and writes them to {@code name/round}. The members proceed once each of them has seen that file or has died.
+ * Programs that come later, or exceed the number, wait for the next round. The cell deletes all these nodes when the last program has left
+ * or died.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  *
  * <p>A paused member delays a round until its lease ends at the latest.
  */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;
 
-    /** A watch of the round that fails is begun again, so it must not begin at once. */
+    /**
+     * The delay before a session starts to watch a round that it has left. A failed watch starts again, so without a delay it could spin.
+     */
     private static final long WATCH_AFTER_MS = 1_000;
 
     private final Session session;
@@ -62,11 +64,11 @@ public final class DistributedDoubleBarrier {
      * number of members has entered before.
      */
     public Waiting<Pass> enterAsync() {
-        return Waiting.in(session, name, "entering " + name, new Entering());
+        return Waiting.in(session, name, "entering " + name, new EnterCondition());
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Starts to enter the barrier, and returns without waiting for the other members.
      *
      * @deprecated the name looks as if it blocks; use {@link #enterAsync()}
      */
@@ -81,48 +83,54 @@ public final class DistributedDoubleBarrier {
     }
 
     /** Leaves the round and waits until all its members have left or died. */
-    Waiting<Void> left(HeldLock place, long round) {
-        return Waiting.in(session, name, "leaving " + name, new Leaving(place.releaseAtLast(), round));
+    Waiting<Void> left(HeldLock memberLock, long round) {
+        return Waiting.in(session, name, "leaving " + name, new LeaveCondition(memberLock.releaseAtLast(), round));
     }
 
-    /** Ends a round whose last member has gone without waiting. Until then the members' sessions keep the lock of its file. */
-    private Future<Void> tidyUp() {
+    /**
+     * Ends the round if all members have gone, after this member has stopped waiting. Until a round ends, its members' sessions hold the
+     * lock of its file.
+     */
+    private Future<Void> endAbandonedRound() {
         return session.client()
                 .retries()
                 .giveBack("the round of " + name, () -> nodes.state().compose(this::endNowOrLater))
                 .unlessRefused();
     }
 
-    /** The other members may die instead of leaving. Then only a session that keeps the round is there to end it. */
+    /**
+     * Ends the round if all members have left. Otherwise watches the round, if this session holds the lock of its file: the other members
+     * may die instead of leaving, and then nobody else would end it.
+     */
     private Future<Boolean> endNowOrLater(BarrierNodes.State state) {
         BarrierNodes.Round round = state.round();
         if (round != null && !state.members().isEmpty() && state.keepers().contains(session.id())) {
-            Leaving rest = new Leaving(Future.succeededFuture(), round.instance());
+            LeaveCondition rest = new LeaveCondition(Future.succeededFuture(), round.instance());
             session.client().loop().after(WATCH_AFTER_MS, () -> Waiting.in(session, name, "ending " + name, rest));
         }
         return nodes.endIfLeft(state);
     }
 
-    private final class Entering implements Waiting.Condition<Pass> {
+    private final class EnterCondition implements Waiting.Condition<Pass> {
         private final String id = RecipeNodes.uniqueName(session.client());
-        private @Nullable Future<HeldLock> place;
+        private @Nullable Future<HeldLock> memberLock;
 
-        /** The last round that this member has kept. */
-        private long kept;
+        /** The instance of the last round whose file this member has locked, to keep the file from being deleted. */
+        private long keptRound;
 
         private @Nullable Pass pass;
 
         @Override
-        public Future<Boolean> look() {
-            if (place == null) {
-                place = DistributedLock.of(session)
+        public Future<Boolean> isMet() {
+            if (memberLock == null) {
+                memberLock = DistributedLock.of(session)
                         .acquireAsync(
                                 nodes.member(id),
                                 LockOptions.exclusive()
                                         .withNote(BarrierNodes.note(members))
                                         .withOwnActor());
             }
-            return place.compose(this::seen);
+            return memberLock.compose(this::checkRound);
         }
 
         @Override
@@ -130,7 +138,7 @@ public final class DistributedDoubleBarrier {
             return pass;
         }
 
-        private Future<Boolean> seen(HeldLock own) {
+        private Future<Boolean> checkRound(HeldLock ownLock) {
             return nodes.state().compose(state -> {
                 if (state.present().stream().noneMatch(each -> each.id().equals(id))) {
                     throw new LockServiceException(
@@ -138,29 +146,29 @@ public final class DistributedDoubleBarrier {
                 }
                 BarrierNodes.Round round = state.round();
                 if (round != null && round.ids().contains(id)) {
-                    check(round.ids().size());
-                    return start(own, state, round);
+                    checkMemberCount(round.ids().size());
+                    return start(ownLock, state, round);
                 }
                 state.present().stream()
                         .filter(each -> !each.isOfRelease())
                         .findFirst()
-                        .ifPresent(first -> check(first.needs()));
-                return (round == null ? choose(state) : nodes.endIfLeft(state))
-                        .compose(changed -> changed ? seen(own) : Future.succeededFuture(false));
+                        .ifPresent(first -> checkMemberCount(first.needs()));
+                return (round == null ? chooseMembers(state) : nodes.endIfLeft(state))
+                        .compose(changed -> changed ? checkRound(ownLock) : Future.succeededFuture(false));
             });
         }
 
-        private void check(int theirs) {
-            if (theirs != members) {
+        private void checkMemberCount(int otherCount) {
+            if (otherCount != members) {
                 throw new LockServiceException(
                         "members-differ",
-                        "a round of '" + name + "' has " + theirs + " members, not " + members
+                        "a round of '" + name + "' has " + otherCount + " members, not " + members
                                 + "; all programs must use the same number");
             }
         }
 
-        /** Returns false if there are not enough members. */
-        private Future<Boolean> choose(BarrierNodes.State state) {
+        /** Chooses the members of a new round, and starts it. Returns false if there are not enough members. */
+        private Future<Boolean> chooseMembers(BarrierNodes.State state) {
             List<BarrierNodes.Entrant> chosen = state.present().stream()
                     .filter(each -> each.isOfRelease() || each.needs() == members)
                     .limit(members)
@@ -171,48 +179,49 @@ public final class DistributedDoubleBarrier {
         }
 
         /**
-         * Proceeds once all members keep the round. Otherwise its file could go with the sessions of those who have proceeded,
-         * before the others have seen it.
+         * Locks the round's file, and lets this member proceed once all members have done so. Otherwise the file could be deleted with the
+         * sessions of the faster members, before the others have seen it.
          */
-        private Future<Boolean> start(HeldLock own, BarrierNodes.State state, BarrierNodes.Round round) {
-            if (!round.isPermanent() && kept != round.instance()) {
+        private Future<Boolean> start(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
+            if (!round.isPermanent() && keptRound != round.instance()) {
                 BarrierNodes.Entrant self = state.present().stream()
                         .filter(each -> each.id().equals(id))
                         .findFirst()
                         .orElseThrow();
                 return nodes.keep(round, self).compose(ignored -> {
-                    kept = round.instance();
-                    return seen(own);
+                    keptRound = round.instance();
+                    return checkRound(ownLock);
                 });
             }
             if (round.isPermanent() || state.isKeptByAllMembers()) {
-                pass = new Pass(DistributedDoubleBarrier.this, own, round.instance());
+                pass = new Pass(DistributedDoubleBarrier.this, ownLock, round.instance());
             }
             return Future.succeededFuture(pass != null);
         }
 
         @Override
         public Future<Void> undo() {
-            return place == null
+            return memberLock == null
                     ? Future.succeededFuture()
-                    : place.compose(
-                            own -> own.releaseAtLast().compose(ignored -> tidyUp()),
+                    : memberLock.compose(
+                            ownLock -> ownLock.releaseAtLast().compose(ignored -> endAbandonedRound()),
                             neverIn -> Future.succeededFuture());
         }
     }
 
-    private final class Leaving implements Waiting.Condition<Void> {
-        private final Future<Void> out;
+    private final class LeaveCondition implements Waiting.Condition<Void> {
+        private final Future<Void> lockReleased;
         private final long round;
 
-        Leaving(Future<Void> out, long round) {
-            this.out = out;
+        LeaveCondition(Future<Void> lockReleased, long round) {
+            this.lockReleased = lockReleased;
             this.round = round;
         }
 
         @Override
-        public Future<Boolean> look() {
-            return out.compose(ignored -> nodes.state())
+        public Future<Boolean> isMet() {
+            return lockReleased
+                    .compose(ignored -> nodes.state())
                     .compose(state -> state.round() == null || state.round().instance() != round
                             ? Future.succeededFuture(true)
                             : nodes.endIfLeft(state).map(state.members().isEmpty()));
@@ -220,7 +229,7 @@ public final class DistributedDoubleBarrier {
 
         @Override
         public Future<Void> undo() {
-            return out.compose(ignored -> tidyUp());
+            return lockReleased.compose(ignored -> endAbandonedRound());
         }
     }
 }

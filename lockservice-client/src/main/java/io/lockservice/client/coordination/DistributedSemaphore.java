@@ -28,7 +28,7 @@ import java.util.List;
  *
  * <p>Users need the rights to read and write in the directory, and one extra lock of their session's quota.
  */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class DistributedSemaphore {
     private static final int MAX_PERMITS = 1_000;
 
@@ -60,7 +60,7 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Starts to acquire a permit, and returns without waiting for it.
      *
      * @deprecated the name looks as if it blocks; use {@link #acquireAsync(PermitOptions)}
      */
@@ -81,7 +81,7 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * Only begins the call, and returns at once.
+     * Starts an attempt to acquire a free permit, and returns without waiting for the result.
      *
      * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(PermitOptions)}
      */
@@ -92,7 +92,7 @@ public final class DistributedSemaphore {
 
     /** Same as {@link #acquireAsync}, but the request can be cancelled. */
     public PermitRequest request(PermitOptions options) {
-        return new PermitRequest(session, name(), options).begun(this::withRealName);
+        return new PermitRequest(session, name(), options).start(this::withRealName);
     }
 
     /** Returns the current holders of permits. */
@@ -115,7 +115,9 @@ public final class DistributedSemaphore {
         return nodes.permits();
     }
 
-    /** The cell lists locks by their real names, not with {@code local}. */
+    /**
+     * Returns the semaphore's nodes with the cell's real name instead of {@code local}, because the cell lists locks by their real names.
+     */
     private SemaphoreNodes withRealName() {
         try {
             SemaphoreNodes real =

@@ -53,14 +53,16 @@ public final class GroupMembership {
      */
     public Future<Membership> join(Session session, String id, Buffer data) {
         ApiCall<Stat> creation =
-                NodeApi.writeFile(file(id), data.getBytes(), false, true).ifAbsent();
+                NodeApi.writeFile(memberFile(id), data.getBytes(), false, true).ifAbsent();
         return session.client()
                 .loop()
                 .call(() -> GroupDirectories.createIn(
                                 session, directory, () -> RetriedWrite.write(session, creation, Operation.REPEATABLE))
-                        .map(made -> new Membership(session, file(id), made.instance()).watched())
+                        .map(made -> new Membership(session, memberFile(id), made.instance()).watched())
                         .recover(failure -> Future.failedFuture(
-                                Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH) ? exists(id) : failure)));
+                                Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)
+                                        ? memberExistsException(id)
+                                        : failure)));
     }
 
     /**
@@ -69,8 +71,8 @@ public final class GroupMembership {
      */
     public StandingMembership keepJoined(
             String id, Buffer data, SessionOptions options, StandingMembership.Listener listener) {
-        file(id);
-        return new StandingMembership(this, client, id, data, options, listener).begun();
+        memberFile(id);
+        return new StandingMembership(this, client, id, data, options, listener).start();
     }
 
     /** Returns the current members. The result may or may not include a member that joins or leaves during the call. */
@@ -91,7 +93,7 @@ public final class GroupMembership {
      * until the result is closed. A member that left before its data could be read is not reported at all.
      */
     public MemberWatch watch(MemberListener listener) {
-        return new MemberWatch(this, client, listener, MemberWatch.POLL_MS).begun();
+        return new MemberWatch(this, client, listener, MemberWatch.POLL_MS).start();
     }
 
     /** Returns the name of the directory. */
@@ -105,7 +107,7 @@ public final class GroupMembership {
     }
 
     Future<Optional<NodeApi.Node>> read(String id) {
-        return RecipeNodes.read(client, file(id))
+        return RecipeNodes.read(client, memberFile(id))
                 .map(found -> found.filter(node -> node.stat().owner() != null));
     }
 
@@ -116,14 +118,14 @@ public final class GroupMembership {
                 node.stat().instance());
     }
 
-    private String file(String id) {
+    private String memberFile(String id) {
         if (id.isEmpty() || id.indexOf('/') >= 0) {
             throw new IllegalArgumentException("an id must be one component of a name, not '" + id + "'");
         }
         return directory + "/" + id;
     }
 
-    private LockServiceException exists(String id) {
+    private LockServiceException memberExistsException(String id) {
         return new LockServiceException(
                 "member-exists",
                 "'" + directory + "' has a member '" + id + "'; take another id, or wait until its session is over");

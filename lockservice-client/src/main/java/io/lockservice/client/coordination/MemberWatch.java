@@ -27,7 +27,10 @@ public final class MemberWatch implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(MemberWatch.class);
     static final long POLL_MS = 20_000;
 
-    /** A member whose file outlasts its session, because somebody has it open, leaves without an event. Only a list shows that. */
+    /**
+     * The watch lists all members again after the duration of this many polls. Only a list shows that a member has left if an open handle
+     * keeps its file beyond its session, because there is no event then.
+     */
     private static final int POLLS_BETWEEN_LISTS = 3;
 
     private static final long FIRST_PAUSE_MS = 100;
@@ -38,13 +41,13 @@ public final class MemberWatch implements AutoCloseable {
     private final Loop loop;
     private final MemberListener listener;
     private final Changes changes;
-    private final Backoff pauses;
-    private final Map<String, NodeApi.Node> told = new LinkedHashMap<>();
-    private final Set<String> open = new LinkedHashSet<>();
+    private final Backoff backoff;
+    private final Map<String, NodeApi.Node> reportedMembers = new LinkedHashMap<>();
+    private final Set<String> idsToCheck = new LinkedHashSet<>();
     private final Supplier<Future<Void>> closer = this::shutdown;
     private final long pollMs;
     private long listedNanos;
-    private boolean all;
+    private boolean needsFullList;
     private boolean closed;
     private int failures;
 
@@ -52,13 +55,13 @@ public final class MemberWatch implements AutoCloseable {
         this.pollMs = pollMs;
         this.group = group;
         this.client = client;
-        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.listener = listener;
         this.changes = new Changes(client, group.directory());
     }
 
-    MemberWatch begun() {
+    MemberWatch start() {
         client.checkOpen();
         client.addCloser(closer);
         loop.execute(this::poll);
@@ -84,14 +87,14 @@ public final class MemberWatch implements AutoCloseable {
         if (closed) {
             return;
         }
-        boolean isBehind = all || !open.isEmpty();
+        boolean isBehind = needsFullList || !idsToCheck.isEmpty();
         changes.next(isBehind ? 0 : pollMs)
                 .compose(batch -> {
-                    all |= !batch.complete()
+                    needsFullList |= !batch.complete()
                             || loop.elapsedNanos() - listedNanos
                                     >= TimeUnit.MILLISECONDS.toNanos(POLLS_BETWEEN_LISTS * pollMs);
-                    batch.names().forEach(name -> open.add(name.substring(name.lastIndexOf('/') + 1)));
-                    return listed();
+                    batch.names().forEach(name -> idsToCheck.add(name.substring(name.lastIndexOf('/') + 1)));
+                    return listIfNeeded();
                 })
                 .compose(ignored -> {
                     Promise<Void> compared = Promise.promise();
@@ -110,43 +113,46 @@ public final class MemberWatch implements AutoCloseable {
                                         "the members of " + group.directory() + " are not up to date",
                                         failure,
                                         failures);
-                        loop.after(pauses.delayMs(failures), this::poll);
+                        loop.after(backoff.delayMs(failures), this::poll);
                     }
                 }));
     }
 
     /** If any member may have changed, finds those that are gone, new or different from what was reported. */
-    private Future<Void> listed() {
-        if (!all) {
+    private Future<Void> listIfNeeded() {
+        if (!needsFullList) {
             return Future.succeededFuture();
         }
         return RecipeNodes.children(client, group.directory())
                 .onSuccess(nodes -> {
-                    Map<String, Stat> now = new LinkedHashMap<>();
-                    nodes.forEach(node -> now.put(RecipeNodes.id(node), node));
-                    told.keySet().stream().filter(id -> !now.containsKey(id)).forEach(open::add);
-                    now.forEach((id, node) -> {
-                        if (!isTold(told.get(id), node)) {
-                            open.add(id);
+                    Map<String, Stat> current = new LinkedHashMap<>();
+                    nodes.forEach(node -> current.put(RecipeNodes.id(node), node));
+                    reportedMembers.keySet().stream()
+                            .filter(id -> !current.containsKey(id))
+                            .forEach(idsToCheck::add);
+                    current.forEach((id, node) -> {
+                        if (!isAlreadyReported(reportedMembers.get(id), node)) {
+                            idsToCheck.add(id);
                         }
                     });
-                    all = false;
+                    needsFullList = false;
                     listedNanos = loop.elapsedNanos();
                 })
                 .mapEmpty();
     }
 
-    private static boolean isTold(NodeApi.@Nullable Node before, Stat now) {
+    private static boolean isAlreadyReported(NodeApi.@Nullable Node before, Stat current) {
         return before != null
-                && isSame(before.stat(), now)
-                && before.stat().contentGeneration() == now.contentGeneration();
+                && isSame(before.stat(), current)
+                && before.stat().contentGeneration() == current.contentGeneration();
     }
 
     /**
-     * Compares the owner too: a cell that was recreated counts instances from the start again, but session ids never repeat.
+     * Whether both stats describe the same membership. The owner is compared too, because a recreated cell reuses instance numbers, but
+     * never session ids.
      */
-    private static boolean isSame(Stat before, Stat now) {
-        return before.instance() == now.instance() && Objects.equals(before.owner(), now.owner());
+    private static boolean isSame(Stat before, Stat current) {
+        return before.instance() == current.instance() && Objects.equals(before.owner(), current.owner());
     }
 
     /**
@@ -154,44 +160,44 @@ public final class MemberWatch implements AutoCloseable {
      * promise, since a chain of nested futures would overflow the stack in a large group.
      */
     private void compareNext(Promise<Void> compared) {
-        if (closed || open.isEmpty()) {
+        if (closed || idsToCheck.isEmpty()) {
             compared.complete();
             return;
         }
-        String id = open.iterator().next();
+        String id = idsToCheck.iterator().next();
         group.read(id)
                 .onComplete((found, failure) -> loop.execute(() -> {
                     if (failure != null) {
                         compared.fail(failure);
                     } else {
-                        open.remove(id);
+                        idsToCheck.remove(id);
                         compare(id, found.orElse(null));
                         compareNext(compared);
                     }
                 }));
     }
 
-    private void compare(String id, NodeApi.@Nullable Node now) {
-        NodeApi.Node before = told.get(id);
-        boolean isSame = before != null && now != null && isSame(before.stat(), now.stat());
+    private void compare(String id, NodeApi.@Nullable Node current) {
+        NodeApi.Node before = reportedMembers.get(id);
+        boolean isSame = before != null && current != null && isSame(before.stat(), current.stat());
         if (before != null && !isSame) {
-            told.remove(id);
-            tell(() -> listener.left(GroupMembership.memberOf(before)));
+            reportedMembers.remove(id);
+            notifyListener(() -> listener.left(GroupMembership.memberOf(before)));
         }
-        if (now == null) {
+        if (current == null) {
             return;
         }
-        told.put(id, now);
+        reportedMembers.put(id, current);
         if (!isSame) {
-            tell(() -> listener.joined(GroupMembership.memberOf(now)));
-        } else if (!isTold(before, now.stat())) {
-            tell(() -> listener.changed(GroupMembership.memberOf(now)));
+            notifyListener(() -> listener.joined(GroupMembership.memberOf(current)));
+        } else if (!isAlreadyReported(before, current.stat())) {
+            notifyListener(() -> listener.changed(GroupMembership.memberOf(current)));
         }
     }
 
-    private void tell(Runnable what) {
+    private void notifyListener(Runnable notification) {
         if (!closed) {
-            UserCode.run("a listener of " + group.directory(), what::run);
+            UserCode.run("a listener of " + group.directory(), notification::run);
         }
     }
 }

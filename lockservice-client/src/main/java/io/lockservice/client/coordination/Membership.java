@@ -31,7 +31,7 @@ public final class Membership {
     private final SessionListener watcher = new Watcher();
     private final Loss loss;
     private volatile boolean ended;
-    private @Nullable Future<Void> leaving;
+    private @Nullable Future<Void> leaveResult;
 
     Membership(Session session, String name, long instance) {
         this.session = session;
@@ -84,7 +84,7 @@ public final class Membership {
     public Future<Void> setData(Buffer data) {
         return session.client().loop().call(() -> {
             if (ended) {
-                return Future.failedFuture(gone());
+                return Future.failedFuture(lostException());
             }
             return write(data);
         });
@@ -96,8 +96,8 @@ public final class Membership {
     private Future<Void> write(Buffer data) {
         return RecipeNodes.read(session.client(), name).compose(found -> {
             if (found.isEmpty() || found.get().stat().instance() != instance) {
-                lose(gone());
-                return Future.failedFuture(gone());
+                lose(lostException());
+                return Future.failedFuture(lostException());
             }
             ApiCall<Stat> write = NodeApi.writeFile(name, data.getBytes(), false, false)
                     .ifVersion(found.get().stat());
@@ -116,12 +116,12 @@ public final class Membership {
     public Future<Void> leave() {
         ended = true;
         return session.client().loop().call(() -> {
-            if (leaving == null) {
+            if (leaveResult == null) {
                 session.removeListener(watcher);
                 // The guard protects a later member with the same id.
                 Transaction deletion =
                         Transaction.when(Guard.instance(name, instance)).then(Step.delete(name));
-                leaving = session.client()
+                leaveResult = session.client()
                         .retries()
                         .giveBack(
                                 "the node " + name,
@@ -130,7 +130,7 @@ public final class Membership {
                                 Set.of(ProblemCode.NO_SUCH_NODE))
                         .done();
             }
-            return leaving;
+            return leaveResult;
         });
     }
 
@@ -139,7 +139,7 @@ public final class Membership {
         return name + (isMember() ? " (member)" : " (not a member)");
     }
 
-    private LockServiceException gone() {
+    private LockServiceException lostException() {
         return new LockServiceException("membership-lost", name + " was deleted, by this program or someone else");
     }
 
@@ -159,13 +159,13 @@ public final class Membership {
             lose(reason);
         }
 
-        /** Checks the file too: a renewed lease does not show that an operator deleted it. */
+        /** Checks at each renewal that the member's file still exists, because an operator may have deleted it. */
         @Override
         public void renewed(Session renewed) {
             RecipeNodes.read(session.client(), name)
                     .onSuccess(found -> session.client().loop().execute(() -> {
                         if (found.isEmpty() || found.get().stat().instance() != instance) {
-                            lose(gone());
+                            lose(lostException());
                         }
                     }))
                     .onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "not checked", failure));

@@ -6,16 +6,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A program's participation in one round of a {@link DistributedDoubleBarrier}. Not bound to a thread. */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class Pass {
     private final DistributedDoubleBarrier barrier;
-    private final HeldLock place;
+    private final HeldLock memberLock;
     private final long round;
-    private @Nullable Waiting<Void> leaving;
+    private @Nullable Waiting<Void> leaveWait;
 
-    Pass(DistributedDoubleBarrier barrier, HeldLock place, long round) {
+    Pass(DistributedDoubleBarrier barrier, HeldLock memberLock, long round) {
         this.barrier = barrier;
-        this.place = place;
+        this.memberLock = memberLock;
         this.round = round;
     }
 
@@ -28,7 +28,7 @@ public final class Pass {
 
     /** Whether the other members certainly still wait for this program. Judged by this program's clock, without a request. */
     public boolean isIn() {
-        return place.isHeld();
+        return memberLock.isHeld();
     }
 
     /**
@@ -36,7 +36,7 @@ public final class Pass {
      * member's node. The other members then continue without this program.
      */
     public void onLost(Consumer<LockServiceException> listener) {
-        place.onLost(listener);
+        memberLock.onLost(listener);
     }
 
     /**
@@ -44,14 +44,14 @@ public final class Pass {
      * block, call {@link Waiting#await} on it. Cancelling the wait does not undo the leaving. Leaving twice is no error.
      */
     public synchronized Waiting<Void> leaveAsync() {
-        if (leaving == null) {
-            leaving = barrier.left(place, round);
+        if (leaveWait == null) {
+            leaveWait = barrier.left(memberLock, round);
         }
-        return leaving;
+        return leaveWait;
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Leaves the round, and returns without waiting for the other members.
      *
      * @deprecated the name looks as if it blocks; use {@link #leaveAsync()}
      */

@@ -21,12 +21,10 @@ public record PermitOptions(@Nullable Duration waitTime, String note, long lockD
     public PermitOptions {
         waitTime = waitTime == null ? null : Checked.wait(waitTime);
         Checked.text("a note", note, Request.Acquire.MAX_NOTE_CHARS);
-        if (lockDelayMs < 0 || lockDelayMs > 60_000) {
-            throw new IllegalArgumentException("lockDelayMs must be 0 to 60,000, not " + lockDelayMs);
-        }
+        Checked.lockDelayMs(lockDelayMs);
     }
 
-    /** Waits as long as the session lives, without a note or lock-delay. */
+    /** Returns the default options: wait as long as the session lives, with no note and no lock-delay. */
     public static PermitOptions defaults() {
         return DEFAULTS;
     }

@@ -24,14 +24,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a permit. It takes one at once if more are free than requests wait. Otherwise it waits until it is first in the queue,
- * takes the next permit that becomes free, and lets the next request proceed.
+ * A request for a permit. It takes a permit at once if the free permits outnumber the waiting requests. Otherwise it waits until it is
+ * first in the queue, takes the next permit that becomes free, and lets the next request proceed.
  */
 public final class PermitRequest extends PendingLock {
     /** After the wait time is over, how long the cell has to report the holders. */
-    private static final long ANSWER_MS = 500;
+    private static final long ANSWER_GRACE_MS = 500;
 
-    /** How long a request that does not wait gives the waiters to take the free permits. They may leave one. */
+    /**
+     * How long a {@code tryAcquire} lets the waiting requests take the free permits before it fails. The waiters may leave a permit over.
+     */
     private static final long WAITERS_FIRST_MS = 2_000;
 
     private static final long DELAYED_POLL_MS = 500;
@@ -40,13 +42,13 @@ public final class PermitRequest extends PendingLock {
     private final Session session;
     private final String name;
     private final PermitOptions options;
-    private final Promise<Void> undone = Promise.promise();
+    private final Promise<Void> cleanedUp = Promise.promise();
 
     /** The locks that the request holds or asks for, except a permit that it has delivered. */
     private final List<LockRequest> locks = new ArrayList<>();
 
-    private @Nullable SemaphoreUse use;
-    private @Nullable Waiting<Void> atHead;
+    private @Nullable SemaphoreUse semaphoreUse;
+    private @Nullable Waiting<Void> freeSlotWait;
     private Loop.@Nullable Timer deadline;
     private @Nullable Long behindWaitersSinceNanos;
     private boolean isOver;
@@ -67,17 +69,17 @@ public final class PermitRequest extends PendingLock {
     public Future<Void> cancel() {
         return loop.call(() -> {
             fail(new CancellationException("the request for a permit of " + name + " was cancelled"));
-            return use == null ? Future.succeededFuture() : undone.future();
+            return semaphoreUse == null ? Future.succeededFuture() : cleanedUp.future();
         });
     }
 
-    /** {@code nodes} throws if the name is not one of this cell. */
-    PermitRequest begun(Supplier<SemaphoreNodes> nodes) {
+    /** Starts the request and returns it. {@code nodes} throws if the semaphore's name is not valid in this cell. */
+    PermitRequest start(Supplier<SemaphoreNodes> nodes) {
         begin(() -> {
-            use = SemaphoreUse.enter(session, nodes.get());
+            semaphoreUse = SemaphoreUse.enter(session, nodes.get());
             Duration wait = options.waitTime();
             if (wait != null && !isTry()) {
-                deadline = loop.after(wait.toMillis(), this::timeIsOver);
+                deadline = loop.after(wait.toMillis(), this::onWaitTimeout);
             }
             PermitRounds.add(this);
         });
@@ -85,7 +87,7 @@ public final class PermitRequest extends PendingLock {
     }
 
     SemaphoreUse use() {
-        return Objects.requireNonNull(use, "the request has begun");
+        return Objects.requireNonNull(semaphoreUse, "the request has begun");
     }
 
     /** Whether the request is neither over nor in the queue. */
@@ -98,15 +100,18 @@ public final class PermitRequest extends PendingLock {
         return options.waitTime() != null && options.waitTime().isZero();
     }
 
-    /** Tries to take this slot. Returns true if the request is over, and false if somebody else was faster. */
+    /**
+     * Tries to take the permit whose lock is the node {@code slot}. The result is true if the request has ended, and false if another
+     * request was faster.
+     */
     Future<Boolean> take(String slot) {
         if (isOver || !use().claim(slot)) {
             return Future.succeededFuture(isOver);
         }
-        LockRequest taking = request(slot, options.slot().waitAtMost(Duration.ZERO));
-        return taking.held().transform(result -> {
+        LockRequest slotRequest = request(slot, options.slot().waitAtMost(Duration.ZERO));
+        return slotRequest.held().transform(result -> {
             if (result.succeeded() && !isOver) {
-                locks.remove(taking);
+                locks.remove(slotRequest);
                 deliver(result.result());
                 return Future.succeededFuture(true);
             }
@@ -116,20 +121,23 @@ public final class PermitRequest extends PendingLock {
             }
             if (result.cause() instanceof LockHeldException
                     || Problems.isCode(result.cause(), ProblemCode.LOCK_DELAYED)) {
-                locks.remove(taking);
+                locks.remove(slotRequest);
                 return Future.succeededFuture(false);
             }
             return Future.failedFuture(result.cause());
         });
     }
 
-    /** The {@code free} permits, if there are any, are for requests that wait. */
-    void noneIsSpare(List<Reply.Holder> holders, int free) {
+    /**
+     * Called when every permit is held or is due to a waiting request; {@code free} counts the latter. Joins the queue, unless this request
+     * does not wait. Such a request fails if no permit is free, or after {@link #WAITERS_FIRST_MS}.
+     */
+    void onNoSparePermit(List<Reply.Holder> holders, int free) {
         if (isOver) {
             return;
         }
         if (!isTry()) {
-            queue();
+            joinQueue();
             return;
         }
         if (behindWaitersSinceNanos == null) {
@@ -140,15 +148,16 @@ public final class PermitRequest extends PendingLock {
         }
     }
 
-    private void queue() {
+    private void joinQueue() {
         SemaphoreNodes nodes = use().nodes();
-        LockOptions place = LockOptions.exclusive().withNote(options.note()).withOwnActor();
+        LockOptions queueOptions =
+                LockOptions.exclusive().withNote(options.note()).withOwnActor();
         use().queued().add(this);
         if (use().queued().size() > 1) {
-            request(nodes.newTicket(session.client()), place).held().onFailure(this::fail);
+            request(nodes.newTicket(session.client()), queueOptions).held().onFailure(this::fail);
         }
         if (!isOver) {
-            request(nodes.queue(), place).held().onComplete(head -> awaitSlot(), this::fail);
+            request(nodes.queue(), queueOptions).held().onComplete(head -> awaitSlot(), this::fail);
         }
     }
 
@@ -156,21 +165,21 @@ public final class PermitRequest extends PendingLock {
         if (!isOver) {
             Waiting<Void> waiting =
                     Waiting.in(session, use().nodes().slots(), "the wait for a permit of " + name, new FreeSlot());
-            atHead = waiting;
+            freeSlotWait = waiting;
             waiting.future().onFailure(this::fail);
         }
     }
 
-    private LockRequest request(String node, LockOptions how) {
-        LockRequest request = DistributedLock.of(session).request(node, how);
+    private LockRequest request(String node, LockOptions lockOptions) {
+        LockRequest request = DistributedLock.of(session).request(node, lockOptions);
         locks.add(request);
         return request;
     }
 
-    private void timeIsOver() {
+    private void onWaitTimeout() {
         Future<List<Reply.Holder>> holders = use().holders();
-        // The caller's wait time is over, even if the cell does not respond.
-        loop.within(ANSWER_MS, holders)
+        // Ask for the holders only briefly, because the caller's wait is over even if the cell does not respond.
+        loop.within(ANSWER_GRACE_MS, holders)
                 .onComplete(ignored -> fail(
                         holders.succeeded()
                                 ? refusal(holders.result())
@@ -197,23 +206,23 @@ public final class PermitRequest extends PendingLock {
         return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - nanos);
     }
 
-    /** The permit replaces the request as a user of the semaphore. */
+    /** Hands the permit to the caller. The session's use of the semaphore now lasts until the permit is released or lost. */
     private void deliver(HeldLock permit) {
-        SemaphoreUse its = use();
-        end().onComplete(undone);
+        SemaphoreUse currentUse = use();
+        end().onComplete(cleanedUp);
         permit.atEnd(() -> {
-            its.unclaim(permit.name());
-            its.leave();
+            currentUse.unclaim(permit.name());
+            currentUse.leave();
         });
         promise.complete(permit);
     }
 
-    void fail(Throwable why) {
-        if (use == null) {
-            promise.tryFail(why);
+    void fail(Throwable cause) {
+        if (semaphoreUse == null) {
+            promise.tryFail(cause);
         } else if (!isOver) {
-            Future.join(end(), use().leave()).<Void>mapEmpty().onComplete(undone);
-            promise.fail(why);
+            Future.join(end(), use().leave()).<Void>mapEmpty().onComplete(cleanedUp);
+            promise.fail(cause);
         }
     }
 
@@ -224,19 +233,19 @@ public final class PermitRequest extends PendingLock {
         if (deadline != null) {
             deadline.cancel();
         }
-        if (atHead != null) {
-            atHead.cancel();
+        if (freeSlotWait != null) {
+            freeSlotWait.cancel();
         }
         return Future.join(List.copyOf(locks).stream().map(LockRequest::abandon).toList())
                 .mapEmpty();
     }
 
-    /** What the request waits for while it holds the queue's lock. */
+    /** The condition that a permit is free and could be taken. The request waits for it while it is first in the queue. */
     private final class FreeSlot implements Waiting.Condition<Void> {
         private boolean areAllHeld;
 
         @Override
-        public Future<Boolean> look() {
+        public Future<Boolean> isMet() {
             SemaphoreNodes nodes = use().nodes();
             return nodes.taken(session.client()).compose(taken -> {
                 List<String> free = nodes.free(taken, List.of(use()));
@@ -245,7 +254,10 @@ public final class PermitRequest extends PendingLock {
             });
         }
 
-        /** No event reports the end of a lock-delay, or that this session has noticed the loss of a permit. */
+        /**
+         * Polls often unless all permits are held, because no event reports that a lock-delay has ended, or that this session has noticed
+         * the loss of a permit.
+         */
         @Override
         public long pollMs() {
             return areAllHeld ? POLL_MS : DELAYED_POLL_MS;

@@ -146,7 +146,7 @@ final class PermitRounds {
                 users.stream().mapToInt(use -> use.queued().size()).sum());
         if (free.size() <= waiters) {
             List<Reply.Holder> holders = SemaphoreNodes.holders(view.taken());
-            batch.forEach(request -> request.noneIsSpare(holders, free.size()));
+            batch.forEach(request -> request.onNoSparePermit(holders, free.size()));
             return Future.succeededFuture();
         }
         List<String> shuffled = new ArrayList<>(free.subList(waiters, free.size()));

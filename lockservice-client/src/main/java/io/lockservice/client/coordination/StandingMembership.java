@@ -30,14 +30,14 @@ public final class StandingMembership implements AutoCloseable {
     private final String id;
     private final SessionKeeper sessions;
     private final Listener listener;
-    private final Backoff pauses;
+    private final Backoff backoff;
     private final Supplier<Future<Void>> closer = this::shutdown;
     private Buffer data;
     private volatile @Nullable Membership membership;
     private boolean closed;
     private int failures;
 
-    /** Called on the client's event loop, so it must not block. */
+    /** Is told when the program joins the group or loses its membership. It runs on the client's event loop, so it must not block. */
     public interface Listener {
         /** The program is in the group, for the first time or again. */
         void joined(Membership membership);
@@ -57,7 +57,7 @@ public final class StandingMembership implements AutoCloseable {
             Listener listener) {
         this.group = group;
         this.client = client;
-        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.id = id;
         this.data = data;
@@ -65,7 +65,7 @@ public final class StandingMembership implements AutoCloseable {
         this.listener = listener;
     }
 
-    StandingMembership begun() {
+    StandingMembership start() {
         client.checkOpen();
         client.addCloser(closer);
         loop.execute(this::join);
@@ -74,16 +74,16 @@ public final class StandingMembership implements AutoCloseable {
 
     /** Returns the current membership, or empty if there is none. Thread-safe. */
     public Optional<Membership> membership() {
-        Membership now = membership;
-        return now != null && now.isMember() ? Optional.of(now) : Optional.empty();
+        Membership current = membership;
+        return current != null && current.isMember() ? Optional.of(current) : Optional.empty();
     }
 
     /** Replaces the data that the group can read, also for later memberships. */
     public Future<Void> setData(Buffer value) {
         return loop.call(() -> {
             data = value;
-            Membership now = membership;
-            return now == null ? Future.succeededFuture() : now.setData(value);
+            Membership current = membership;
+            return current == null ? Future.succeededFuture() : current.setData(value);
         });
     }
 
@@ -92,10 +92,10 @@ public final class StandingMembership implements AutoCloseable {
         return loop.call(() -> {
             closed = true;
             client.removeCloser(closer);
-            Membership now = membership;
+            Membership current = membership;
             membership = null;
-            // The member's file would outlast the session while another session has it open.
-            return sessions.closeAfter(now == null ? Future.succeededFuture() : now.leave());
+            // Leave explicitly, because the member's file would outlast the session if another session has it open.
+            return sessions.closeAfter(current == null ? Future.succeededFuture() : current.leave());
         });
     }
 
@@ -107,35 +107,35 @@ public final class StandingMembership implements AutoCloseable {
 
     private void join() {
         if (!closed) {
-            sessions.current().onComplete(this::join, this::again);
+            sessions.current().onComplete(this::join, this::retryLater);
         }
     }
 
-    private void join(Session with) {
-        Buffer told = data;
-        group.join(with, id, told)
+    private void join(Session session) {
+        Buffer sentData = data;
+        group.join(session, id, sentData)
                 .onComplete((joined, failure) -> loop.execute(() -> {
                     if (failure != null) {
-                        again(failure);
+                        retryLater(failure);
                     } else if (closed) {
                         joined.leave();
                     } else {
-                        in(joined, told);
+                        onJoined(joined, sentData);
                     }
                 }));
     }
 
-    private void in(Membership joined, Buffer told) {
+    private void onJoined(Membership joined, Buffer sentData) {
         failures = 0;
         membership = joined;
         // Report the join first: if the membership is already lost, onLost reports that at once.
-        tell(() -> listener.joined(joined));
+        notifyListener(() -> listener.joined(joined));
         joined.onLost(reason -> {
             membership = null;
-            tell(() -> listener.lost(reason));
+            notifyListener(() -> listener.lost(reason));
             join();
         });
-        if (told != data) {
+        if (sentData != data) {
             joined.setData(data)
                     .onFailure(failure ->
                             LOG.log(System.Logger.Level.DEBUG, "could not publish the newest data", failure));
@@ -143,13 +143,13 @@ public final class StandingMembership implements AutoCloseable {
     }
 
     /** Retries after a pause. If the last session has expired here but not yet in the cell, its member still blocks the id. */
-    private void again(Throwable failure) {
+    private void retryLater(Throwable failure) {
         failures++;
         client.retries().report(LOG, id + " has not joined " + group.directory() + " yet", failure, failures);
-        loop.after(pauses.delayMs(failures), this::join);
+        loop.after(backoff.delayMs(failures), this::join);
     }
 
-    private static void tell(Runnable what) {
-        UserCode.run("the listener of a membership", what::run);
+    private static void notifyListener(Runnable notification) {
+        UserCode.run("the listener of a membership", notification::run);
     }
 }

@@ -27,23 +27,23 @@ public final class Waiting<T> {
     private final LockServiceClient client;
     private final Loop loop;
     private final @Nullable Session session;
-    private final String what;
+    private final String description;
     private final Changes changes;
     private final Condition<T> condition;
     private final Promise<T> promise = Promise.promise();
-    private final Promise<Void> undone = Promise.promise();
+    private final Promise<Void> cleanedUp = Promise.promise();
     private final SessionListener sessionEnd = new SessionEnd();
     private final Supplier<Future<Void>> closer = this::cancel;
     private Future<T> future = promise.future();
-    private boolean looking;
+    private boolean isChecking;
     private int failures;
 
     /** What to wait for. All methods are called on the client's event loop. */
     interface Condition<T> {
         /** Checks whether the condition is met. */
-        Future<Boolean> look();
+        Future<Boolean> isMet();
 
-        /** The result, after {@link #look} returned true. */
+        /** The result, after {@link #isMet} returned true. */
         default @Nullable T result() {
             return null;
         }
@@ -63,11 +63,15 @@ public final class Waiting<T> {
     }
 
     private Waiting(
-            LockServiceClient client, @Nullable Session session, String name, String what, Condition<T> condition) {
+            LockServiceClient client,
+            @Nullable Session session,
+            String name,
+            String description,
+            Condition<T> condition) {
         this.client = client;
         this.loop = client.loop();
         this.session = session;
-        this.what = what;
+        this.description = description;
         this.changes = new Changes(client, name);
         this.condition = condition;
     }
@@ -76,13 +80,13 @@ public final class Waiting<T> {
      * Waits for {@code condition} as long as the session lives. Checks it after changes of the node {@code name} and
      * everything below it.
      */
-    static <T> Waiting<T> in(Session session, String name, String what, Condition<T> condition) {
-        return new Waiting<>(session.client(), session, name, what, condition).begun();
+    static <T> Waiting<T> in(Session session, String name, String description, Condition<T> condition) {
+        return new Waiting<>(session.client(), session, name, description, condition).start();
     }
 
     /** Waits for {@code condition} without a session, until it is met or the wait is cancelled. */
-    static <T> Waiting<T> in(LockServiceClient client, String name, String what, Condition<T> condition) {
-        return new Waiting<>(client, null, name, what, condition).begun();
+    static <T> Waiting<T> in(LockServiceClient client, String name, String description, Condition<T> condition) {
+        return new Waiting<>(client, null, name, description, condition).start();
     }
 
     /**
@@ -116,38 +120,38 @@ public final class Waiting<T> {
     /** Cancels the wait. Completes when the cell has no state left for the wait. Has no effect if there is already a result. */
     public Future<Void> cancel() {
         return loop.call(() -> {
-            fail(new CancellationException(what + " was cancelled"));
-            return undone.future();
+            fail(new CancellationException(description + " was cancelled"));
+            return cleanedUp.future();
         });
     }
 
-    private Waiting<T> begun() {
+    private Waiting<T> start() {
         client.addCloser(closer);
         future = loop.call(() -> {
             if (session != null) {
                 session.addOwnListener(sessionEnd);
             }
-            look();
+            checkCondition();
             return promise.future();
         });
         return this;
     }
 
-    private void look() {
+    private void checkCondition() {
         if (promise.future().isComplete()) {
             return;
         }
-        looking = true;
+        isChecking = true;
         condition
-                .look()
+                .isMet()
                 .onComplete((found, failure) -> loop.execute(() -> {
-                    looking = false;
+                    isChecking = false;
                     if (promise.future().isComplete()) {
                         undo();
                     } else if (failure == null && found) {
                         succeed();
                     } else if (failure != null) {
-                        failed(failure);
+                        retryOrFail(failure);
                     } else {
                         failures = 0;
                         awaitChange();
@@ -159,18 +163,18 @@ public final class Waiting<T> {
         changes.next(condition.pollMs())
                 .onComplete((batch, failure) -> loop.execute(() -> {
                     if (failure == null) {
-                        look();
+                        checkCondition();
                     } else {
-                        failed(failure);
+                        retryOrFail(failure);
                     }
                 }));
     }
 
-    private void failed(Throwable failure) {
+    private void retryOrFail(Throwable failure) {
         if (client.retries().goesOn(failure)) {
             failures++;
-            client.retries().report(LOG, what + " goes on", failure, failures);
-            loop.after(client.retries().pauseMs(failures), this::look);
+            client.retries().report(LOG, description + " goes on", failure, failures);
+            loop.after(client.retries().pauseMs(failures), this::checkCondition);
         } else {
             fail(failure);
         }
@@ -178,17 +182,17 @@ public final class Waiting<T> {
 
     private void succeed() {
         end();
-        undone.tryComplete();
+        cleanedUp.tryComplete();
         promise.tryComplete(condition.result());
     }
 
-    private void fail(Throwable why) {
+    private void fail(Throwable cause) {
         if (promise.future().isComplete()) {
             return;
         }
         end();
-        promise.tryFail(why);
-        if (!looking) {
+        promise.tryFail(cause);
+        if (!isChecking) {
             undo();
         }
     }
@@ -196,9 +200,9 @@ public final class Waiting<T> {
     private void undo() {
         condition.undo().onComplete((done, failure) -> {
             if (failure != null) {
-                LOG.log(System.Logger.Level.DEBUG, what + " is left to the session's end", failure);
+                LOG.log(System.Logger.Level.DEBUG, description + " is left to the session's end", failure);
             }
-            undone.tryComplete();
+            cleanedUp.tryComplete();
         });
     }
 

@@ -1,5 +1,5 @@
 /**
- * The CAs that a client trusts, and its credentials: certificates and tokens, from files that are read again when they change.
+ * Loads a client's trusted CAs, certificate and token from files, and reloads them when the files change.
  *
  * <p>Not for programs: this package may change in every version.
  */

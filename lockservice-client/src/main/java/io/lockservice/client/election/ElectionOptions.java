@@ -35,17 +35,17 @@ public record ElectionOptions(SessionOptions session, String note, long stopMarg
         return new ElectionOptions(SessionOptions.describedBy(election), "", 0);
     }
 
-    /** With other session options. */
+    /** Returns a copy with other session options. */
     public ElectionOptions withSession(SessionOptions value) {
         return new ElectionOptions(value, note, stopMarginMs);
     }
 
-    /** With a note that others see while this program leads. */
+    /** Returns a copy with a note that others see while this program leads. */
     public ElectionOptions withNote(String value) {
         return new ElectionOptions(session, value, stopMarginMs);
     }
 
-    /** With another stop margin, in milliseconds. */
+    /** Returns a copy with another stop margin, in milliseconds. */
     public ElectionOptions withStopMarginMs(long value) {
         return new ElectionOptions(session, note, value);
     }

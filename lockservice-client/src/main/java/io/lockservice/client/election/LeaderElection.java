@@ -28,13 +28,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidacy that lasts until it is closed. The program that holds the lock of the election's node leads (Burrows, sections
- * 2.1 and 2.4). When a leadership ends, the program becomes a candidate again, with a new session if the old one has expired. A
- * new leadership is always a new {@link Leadership} object.
+ * A candidacy that lasts until it is closed. The program that holds the lock of the election's node leads (Burrows, sections 2.1 and 2.4).
+ * When a leadership ends, the program becomes a candidate again, with a new session if the old one has expired. A new leadership is always
+ * a new {@link Leadership} object.
  *
- * <p>The order is always the same: elected, revoked, lock released, candidate again at the end of the queue. Each leadership
- * has a larger token than the ones before. If the session is not renewed in time, the leadership ends before the lease does, by
- * the stop margin.
+ * <p>The order is always the same: elected, revoked, lock released, candidate again at the end of the queue. Each leadership has a larger
+ * token than the ones before. If the session is not renewed in time, the leadership ends before the lease does, by the stop margin.
  *
  * <p>{@code resign()} and {@code close()} free the lock with one write, and without a lock-delay.
  *
@@ -42,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <caption>States of a candidacy</caption>
  * <tr><th>from</th><th>event</th><th>to</th></tr>
  * <tr><td>OPENING</td><td>there is a session, with more than the stop margin left</td><td>QUEUED</td></tr>
- * <tr><td>OPENING</td><td>there is a session, with less</td><td>AWAITING_RENEWAL</td></tr>
+ * <tr><td>OPENING</td><td>there is a session, with at most the stop margin left</td><td>AWAITING_RENEWAL</td></tr>
  * <tr><td>OPENING, QUEUED</td><td>a call fails</td><td>PAUSING</td></tr>
  * <tr><td>AWAITING_RENEWAL</td><td>the session is renewed, or expires</td><td>OPENING</td></tr>
  * <tr><td>QUEUED</td><td>the lock is granted</td><td>LEADING</td></tr>
@@ -50,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>LEADING</td><td>resigned, lock lost, or the stop margin is reached</td><td>STOPPING</td></tr>
  * <tr><td>LEADING, STOPPING</td><td>the leader's work throws</td><td>FAILING</td></tr>
  * <tr><td>STOPPING</td><td>the candidate has stopped, and the release has ended</td><td>OPENING</td></tr>
- * <tr><td>FAILING</td><td>the same</td><td>PAUSING</td></tr>
+ * <tr><td>FAILING</td><td>the candidate has stopped, and the release has ended</td><td>PAUSING</td></tr>
  * <tr><td>PAUSING</td><td>the pause is over</td><td>OPENING</td></tr>
  * <tr><td>any</td><td>the election, its client or a session of the program is closed; the candidate exits</td><td>CLOSED</td></tr>
  * </table>
@@ -77,10 +76,10 @@ public final class LeaderElection implements AutoCloseable {
     private final ElectionOptions options;
     private final Callbacks callbacks;
     private final SessionKeeper sessions;
-    private final @Nullable Session given;
-    private final Backoff pauses;
+    private final @Nullable Session borrowedSession;
+    private final Backoff backoff;
     private final Promise<Void> finished = Promise.promise();
-    private final Supplier<Future<Void>> closer = this::closed;
+    private final Supplier<Future<Void>> closer = this::closeOnLoop;
 
     private State state = State.OPENING;
     private @Nullable LockRequest request;
@@ -97,9 +96,9 @@ public final class LeaderElection implements AutoCloseable {
             ElectionOptions options,
             Callbacks callbacks) {
         this.client = client;
-        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
-        this.given = session;
+        this.borrowedSession = session;
         this.name = name;
         this.options = options;
         this.callbacks = callbacks;
@@ -130,7 +129,7 @@ public final class LeaderElection implements AutoCloseable {
         return started(session.client(), session, name, candidate, leadership -> false, options);
     }
 
-    /** {@link Callbacks} explains {@code withoutThread}. */
+    /** Creates an election and starts its candidacy. See {@link Callbacks} for {@code withoutThread}. */
     static LeaderElection started(
             LockServiceClient client,
             @Nullable Session session,
@@ -183,17 +182,18 @@ public final class LeaderElection implements AutoCloseable {
      */
     public Future<Void> shutdown() {
         boolean isCallback = UserCode.isCaller();
-        // The end waits for the candidate, so a candidate that is stopping for it must not wait for the end.
-        return loop.call(() -> state == State.CLOSED && isCallback ? Future.succeededFuture() : closed());
+        // A shutdown waits for the candidate's callback. So a callback that calls this during a shutdown must not wait
+        // in turn.
+        return loop.call(() -> state == State.CLOSED && isCallback ? Future.succeededFuture() : closeOnLoop());
     }
 
     /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in the candidate's methods. */
     @Override
     public void close() {
-        client.closing().closeWithCallbacks("the candidacy for " + name, this::closed);
+        client.closing().closeWithCallbacks("the candidacy for " + name, this::closeOnLoop);
     }
 
-    private Future<Void> closed() {
+    private Future<Void> closeOnLoop() {
         if (state == State.CLOSED) {
             return finished.future();
         }
@@ -201,24 +201,26 @@ public final class LeaderElection implements AutoCloseable {
         LeadershipRunner last = runner;
         Future<Void> stopped = stop();
         // Closing a session removes its queue entry as well.
-        Future<Void> left = request == null || sessions.ownsSession() ? Future.succeededFuture() : request.cancel();
+        Future<Void> leftQueue =
+                request == null || sessions.ownsSession() ? Future.succeededFuture() : request.cancel();
         Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
-        Future.join(stopped, left, sessionClosed).<Void>mapEmpty().onComplete(result -> {
+        Future.join(stopped, leftQueue, sessionClosed).<Void>mapEmpty().onComplete(result -> {
             callbacks.shutdown();
-            // Until now a client that closes had to wait, or it would have released the lock too early.
+            // Remove the closer only now. Otherwise a closing client could release the lock before the leader has
+            // stopped.
             client.removeCloser(closer);
             finished.handle(result);
         });
         return finished.future();
     }
 
-    /** The leader's work has failed, so another candidate should lead. */
+    /** Ends a leadership whose work has failed, so that another candidate can lead. */
     void failed(Leadership begun) {
         loop.execute(() -> {
-            LeadershipRunner now = runner;
-            if (now != null && now.leadership().equals(begun) && state != State.CLOSED) {
+            LeadershipRunner currentRunner = runner;
+            if (currentRunner != null && currentRunner.leadership().equals(begun) && state != State.CLOSED) {
                 state = State.FAILING;
-                now.end();
+                currentRunner.end();
             }
         });
     }
@@ -226,8 +228,8 @@ public final class LeaderElection implements AutoCloseable {
     void begin() {
         client.addCloser(closer);
         loop.execute(() -> {
-            if (given != null) {
-                sessions.borrow(given);
+            if (borrowedSession != null) {
+                sessions.borrow(borrowedSession);
             }
             campaign();
         });
@@ -253,10 +255,10 @@ public final class LeaderElection implements AutoCloseable {
         });
     }
 
-    private void request(Session with) {
+    private void request(Session campaignSession) {
         LockRequest started;
         try {
-            started = DistributedLock.of(with)
+            started = DistributedLock.of(campaignSession)
                     .request(
                             name,
                             LockOptions.exclusive().withNote(options.note()).withOwnActor());
@@ -271,7 +273,7 @@ public final class LeaderElection implements AutoCloseable {
             if (lock != null) {
                 lead(lock);
             } else if (failure instanceof SessionExpiredException over) {
-                again(over);
+                onSessionEnded(over);
             } else if (failure != null) {
                 pause("the candidacy for " + name + " was refused", failure);
             }
@@ -279,9 +281,9 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /** Continues with a new session if the old one expired. Ends the candidacy if the program closed the session. */
-    private void again(SessionExpiredException over) {
+    private void onSessionEnded(SessionExpiredException over) {
         if (over.closedHere()) {
-            closed();
+            closeOnLoop();
         } else {
             campaign();
         }
@@ -296,43 +298,50 @@ public final class LeaderElection implements AutoCloseable {
         }
         state = State.LEADING;
         LeadershipRunner begun = new LeadershipRunner(
-                leadership, callbacks.term(leadership, () -> failed(leadership)), this::stopping, () -> release(lock));
+                leadership,
+                callbacks.term(leadership, () -> failed(leadership)),
+                this::onStopping,
+                () -> release(lock));
         runner = begun;
-        begun.over().onComplete(ignored -> stopped(begun));
+        begun.over().onComplete(ignored -> onStopped(begun));
         begun.begin();
     }
 
-    /** A closed election frees the lock with its own session, so that the hand-over is one command in the log. */
+    /**
+     * Releases the leader's lock. A closed election closes its own session instead, so that the hand-over takes only one command in the
+     * log.
+     */
     private Future<Void> release(HeldLock lock) {
-        if (state != State.CLOSED || lock.session().equals(given)) {
+        if (state != State.CLOSED || lock.session().equals(borrowedSession)) {
             return lock.release();
         }
         Future<Void> sessionClosed = lock.session().shutdown();
-        // This sends nothing in a closed session. Without it, the client's observers would count the lock as lost.
+        // Mark the lock as released, or the client's observers would count it as lost. A closed session sends no
+        // request.
         lock.release();
         return sessionClosed;
     }
 
     /** Ends the leadership, if there is one. */
     private Future<Void> stop() {
-        LeadershipRunner now = runner;
-        if (now == null) {
+        LeadershipRunner currentRunner = runner;
+        if (currentRunner == null) {
             return Future.succeededFuture();
         }
-        now.end();
-        return now.over();
+        currentRunner.end();
+        return currentRunner.over();
     }
 
-    private void stopping() {
+    private void onStopping() {
         if (state == State.LEADING) {
             state = State.STOPPING;
         }
     }
 
-    private void stopped(LeadershipRunner ended) {
+    private void onStopped(LeadershipRunner ended) {
         runner = null;
         if (ended.hasExited()) {
-            closed();
+            closeOnLoop();
         } else if (state == State.FAILING) {
             pause("the leader's work failed", null);
         } else {
@@ -341,8 +350,9 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * An unreachable cell has already cost a whole operation timeout, and a late token may come at any moment, so a short pause
-     * is enough. Other refusals come at once, and need growing pauses.
+     * Logs a failure and campaigns again after a pause. The pause stays short if the cell is unreachable or a renewed bearer token is late:
+     * the attempt has already taken an operation timeout, and the token may come at any moment. Other refusals come at once, so their
+     * pauses grow.
      */
     private void pause(String why, @Nullable Throwable failure) {
         if (state == State.CLOSED) {
@@ -350,12 +360,12 @@ public final class LeaderElection implements AutoCloseable {
         }
         state = State.PAUSING;
         failures++;
-        long pauseMs = pauses.delayMs(failure != null && client.retries().goesOn(failure) ? 1 : failures);
-        String again = why + "; again in " + pauseMs + " ms";
+        long pauseMs = backoff.delayMs(failure != null && client.retries().goesOn(failure) ? 1 : failures);
+        String message = why + "; again in " + pauseMs + " ms";
         if (failure == null) {
-            LOG.log(Backoff.logLevel(failures), again);
+            LOG.log(Backoff.logLevel(failures), message);
         } else {
-            client.retries().report(LOG, again, failure, failures);
+            client.retries().report(LOG, message, failure, failures);
         }
         loop.after(pauseMs, this::campaign);
     }
@@ -369,10 +379,10 @@ public final class LeaderElection implements AutoCloseable {
     private final class LeaseWatch implements SessionListener {
         @Override
         public void renewed(Session renewed) {
-            LeadershipRunner now = runner;
-            if (state == State.LEADING && now != null) {
+            LeadershipRunner currentRunner = runner;
+            if (state == State.LEADING && currentRunner != null) {
                 failures = 0;
-                now.renewed();
+                currentRunner.renewed();
             } else if (state == State.AWAITING_RENEWAL) {
                 campaign();
             }
@@ -380,9 +390,10 @@ public final class LeaderElection implements AutoCloseable {
 
         @Override
         public void jeopardy(Session doubtful) {
-            LeadershipRunner now = runner;
-            if (now != null && now.leadership().lock().session().equals(doubtful)) {
-                now.end();
+            LeadershipRunner currentRunner = runner;
+            if (currentRunner != null
+                    && currentRunner.leadership().lock().session().equals(doubtful)) {
+                currentRunner.end();
             }
         }
 
@@ -390,7 +401,7 @@ public final class LeaderElection implements AutoCloseable {
         public void expired(Session over, SessionExpiredException reason) {
             jeopardy(over);
             if (state == State.AWAITING_RENEWAL || reason.closedHere()) {
-                again(reason);
+                onSessionEnded(reason);
             }
         }
     }

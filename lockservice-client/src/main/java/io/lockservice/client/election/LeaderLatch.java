@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Each answer is about one {@link Leadership}, and depends only on its lock, the session's lease and the clock. An object
  * that {@link #whenLeader()} returned never leads again after its leadership has ended, even if this latch does. Thread-safe.
  */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class LeaderLatch implements AutoCloseable {
     private final LockServiceClient client;
     private final Loop loop;
     private final String name;
     private final ElectionOptions options;
     private final Listeners<LatchListener> listeners = new Listeners<>("a listener of a latch");
-    private final List<Promise<Leadership>> waiting = new ArrayList<>();
+    private final List<Promise<Leadership>> waiters = new ArrayList<>();
     private final Supplier<Future<Void>> closer = this::shutdown;
     private @Nullable LeaderElection election;
     private volatile @Nullable Leadership leadership;
@@ -66,7 +66,8 @@ public final class LeaderLatch implements AutoCloseable {
         if (election != null || closed) {
             throw new IllegalStateException("a latch can be started only once");
         }
-        election = LeaderElection.started(client, null, name, new Told(), this::beginsWithoutListeners, options);
+        election = LeaderElection.started(
+                client, null, name, new ListenerCandidate(), this::beginsWithoutListeners, options);
         client.addCloser(closer);
     }
 
@@ -90,8 +91,8 @@ public final class LeaderLatch implements AutoCloseable {
 
     /** The current leadership; empty if this program does not lead. */
     public Optional<Leadership> leadership() {
-        Leadership now = leadership;
-        return now != null && !closed && now.isLeader() ? Optional.of(now) : Optional.empty();
+        Leadership current = leadership;
+        return current != null && !closed && current.isLeader() ? Optional.of(current) : Optional.empty();
     }
 
     /**
@@ -99,7 +100,7 @@ public final class LeaderLatch implements AutoCloseable {
      * lead.
      */
     public OptionalLong token() {
-        return leadership().map(now -> OptionalLong.of(now.token())).orElseGet(OptionalLong::empty);
+        return leadership().map(current -> OptionalLong.of(current.token())).orElseGet(OptionalLong::empty);
     }
 
     /**
@@ -109,13 +110,13 @@ public final class LeaderLatch implements AutoCloseable {
      *     {@link CancellationException} if the latch is closed
      */
     public Future<Leadership> whenLeader() {
-        Future<Leadership> next = next(Promise.promise());
+        Future<Leadership> next = currentOrNextLeadership(Promise.promise());
         // The leadership may have ended on the way to the caller's context.
-        return next.compose(given -> given.isLeader() ? Future.succeededFuture(given) : whenLeader());
+        return next.compose(result -> result.isLeader() ? Future.succeededFuture(result) : whenLeader());
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Returns a future for the leadership, without blocking.
      *
      * @deprecated the name looks as if it blocks; use {@link #awaitLeadership()} to block, or {@link #whenLeader()}
      */
@@ -131,11 +132,11 @@ public final class LeaderLatch implements AutoCloseable {
      * @throws CancellationException if the latch is closed
      */
     public Leadership awaitLeadership() throws InterruptedException {
-        Optional<Leadership> given;
+        Optional<Leadership> result;
         do {
-            given = await(Duration.ofDays(1));
-        } while (given.isEmpty());
-        return given.get();
+            result = await(Duration.ofDays(1));
+        } while (result.isEmpty());
+        return result.get();
     }
 
     /**
@@ -148,33 +149,33 @@ public final class LeaderLatch implements AutoCloseable {
     public Optional<Leadership> await(Duration atMost) throws InterruptedException {
         long endNanos = loop.nanoTime() + Checked.wait(atMost).toNanos();
         while (!closed) {
-            Promise<Leadership> mine = Promise.promise();
+            Promise<Leadership> ownWaiter = Promise.promise();
             try {
-                Leadership given =
-                        BlockingCall.begin(loop, () -> next(mine)).get(Math.max(0, endNanos - loop.nanoTime()));
-                // This thread may have been paused until now.
-                if (given.isLeader()) {
-                    return Optional.of(given);
+                Leadership result = BlockingCall.begin(loop, () -> currentOrNextLeadership(ownWaiter))
+                        .get(Math.max(0, endNanos - loop.nanoTime()));
+                // Check again, because the leadership may have ended while this thread was paused.
+                if (result.isLeader()) {
+                    return Optional.of(result);
                 }
             } catch (TimeoutException e) {
                 return leadership();
             } finally {
-                loop.execute(() -> waiting.remove(mine));
+                loop.execute(() -> waiters.remove(ownWaiter));
             }
         }
-        throw isClosed();
+        throw closedException();
     }
 
     /** The current leadership, or the next one. {@code promise} completes with it. */
-    private Future<Leadership> next(Promise<Leadership> promise) {
+    private Future<Leadership> currentOrNextLeadership(Promise<Leadership> promise) {
         return loop.call(() -> {
-            Optional<Leadership> now = leadership();
-            if (now.isPresent()) {
-                promise.complete(now.get());
+            Optional<Leadership> current = leadership();
+            if (current.isPresent()) {
+                promise.complete(current.get());
             } else if (closed) {
-                promise.fail(isClosed());
+                promise.fail(closedException());
             } else {
-                waiting.add(promise);
+                waiters.add(promise);
             }
             return promise.future();
         });
@@ -247,78 +248,79 @@ public final class LeaderLatch implements AutoCloseable {
             ended.end();
         }
         loop.execute(() -> {
-            List<Promise<Leadership>> all = List.copyOf(waiting);
-            waiting.clear();
-            all.forEach(promise -> promise.tryFail(isClosed()));
+            List<Promise<Leadership>> all = List.copyOf(waiters);
+            waiters.clear();
+            all.forEach(promise -> promise.tryFail(closedException()));
         });
     }
 
-    private CancellationException isClosed() {
+    private CancellationException closedException() {
         return new CancellationException("the latch of " + name + " is closed");
     }
 
-    private void failed(Leadership begun) {
+    private void failed(Leadership newLeadership) {
         LeaderElection running = election();
         if (running != null) {
-            running.failed(begun);
+            running.failed(newLeadership);
         }
     }
 
     /** Calls the listeners. Returns false if one of them has thrown. */
-    private boolean each(List<LatchListener> told, Consumer<LatchListener> what) {
-        boolean well = true;
-        for (LatchListener listener : told) {
-            well &= listeners.tell(listener, what);
+    private boolean callListeners(List<LatchListener> recipients, Consumer<LatchListener> notification) {
+        boolean allSucceeded = true;
+        for (LatchListener listener : recipients) {
+            allSucceeded &= listeners.tell(listener, notification);
         }
-        return well;
+        return allSucceeded;
     }
 
     /**
-     * Without listeners nothing can block, so the loop itself wakes the waiters. With listeners their thread does: a program that has
-     * seen a leadership may rely on {@link LatchListener#notLeader}, which is called only after {@link LatchListener#isLeader}.
+     * Publishes the leadership directly on the loop if the latch has no listeners, and returns whether it did. With listeners, their thread
+     * publishes it: a program that has seen a leadership may rely on {@link LatchListener#notLeader}, which is called only after
+     * {@link LatchListener#isLeader}.
      */
-    private boolean beginsWithoutListeners(Leadership begun) {
+    private boolean beginsWithoutListeners(Leadership newLeadership) {
         boolean hasNone = listeners.copy().isEmpty();
         if (hasNone) {
-            publish(begun);
+            publish(newLeadership);
         }
         return hasNone;
     }
 
     /** Shows the leadership to the program. Returns false if the latch is closed. */
-    private boolean publish(Leadership begun) {
-        leadership = begun;
+    private boolean publish(Leadership newLeadership) {
+        leadership = newLeadership;
         if (closed) {
-            begun.end();
+            newLeadership.end();
             return false;
         }
         loop.execute(() -> {
-            List<Promise<Leadership>> all = List.copyOf(waiting);
-            waiting.clear();
-            all.forEach(promise -> promise.tryComplete(begun));
+            List<Promise<Leadership>> all = List.copyOf(waiters);
+            waiters.clear();
+            all.forEach(promise -> promise.tryComplete(newLeadership));
         });
         return true;
     }
 
-    private final class Told implements Candidate {
-        private List<LatchListener> informed = List.of();
+    private final class ListenerCandidate implements Candidate {
+        private List<LatchListener> notifiedListeners = List.of();
 
         @Override
-        public void elected(Leadership begun) {
-            if (!publish(begun)) {
+        public void elected(Leadership newLeadership) {
+            if (!publish(newLeadership)) {
                 return;
             }
-            informed = listeners.copy();
-            if (!each(informed, listener -> listener.isLeader(begun))) {
-                failed(begun);
+            notifiedListeners = listeners.copy();
+            if (!callListeners(notifiedListeners, listener -> listener.isLeader(newLeadership))) {
+                failed(newLeadership);
             }
         }
 
         @Override
         public void revoked() {
             leadership = null;
-            each(informed, LatchListener::notLeader);
-            informed = List.of();
+            callListeners(notifiedListeners, LatchListener::notLeader);
+            notifiedListeners = List.of();
         }
     }
 }

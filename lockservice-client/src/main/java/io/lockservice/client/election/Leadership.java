@@ -13,7 +13,7 @@ public final class Leadership {
     private final Session session;
     private final long stopMarginNanos;
     private long endNanos;
-    private boolean over;
+    private boolean hasEnded;
 
     Leadership(HeldLock lock, long stopMarginNanos) {
         this.lock = lock;
@@ -42,10 +42,10 @@ public final class Leadership {
 
     /** Whether this program leads at this moment, by its own clock. Correct even right after a pause of the process. */
     public synchronized boolean isLeader() {
-        if (!over && elapsedNanos() - endNanos >= 0) {
-            over = true;
+        if (!hasEnded && elapsedNanos() - endNanos >= 0) {
+            hasEnded = true;
         }
-        return !over && lock.isHeld();
+        return !hasEnded && lock.isHeld();
     }
 
     /** How long {@link #isLeader()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
@@ -57,7 +57,7 @@ public final class Leadership {
         return isLeader() ? endNanos - elapsedNanos() : 0;
     }
 
-    /** The session was renewed. Has no effect on a leadership that has ended. */
+    /** Extends the leadership after its session was renewed. Has no effect on a leadership that has ended. */
     synchronized void renewed() {
         if (isLeader()) {
             endNanos = leaseEndNanos();
@@ -65,11 +65,11 @@ public final class Leadership {
     }
 
     synchronized void end() {
-        over = true;
+        hasEnded = true;
     }
 
     /**
-     * Closing the election does not hand over from now on, because the leader's work does not end. The lease runs out instead.
+     * Makes a later close of the election let the lease run out instead of releasing the lock. For a leader whose work does not stop.
      *
      * @hidden
      */

@@ -36,8 +36,8 @@ public final class FencingPolicy {
     /** The HTTP header that carries the sequencer. */
     public static final String HEADER = "Lockservice-Sequencer";
 
-    private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
-    private static final Set<ProblemCode> ABOUT_THE_SEQUENCER =
+    private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
+    private static final Set<ProblemCode> BAD_SEQUENCER_CODES =
             Set.of(ProblemCode.BAD_REQUEST, ProblemCode.BAD_NAME, ProblemCode.WRONG_CELL);
 
     private final TokenGuard guard;
@@ -66,7 +66,7 @@ public final class FencingPolicy {
 
     /** Requires this lock for all requests except GET, HEAD, OPTIONS and TRACE. */
     public static FencingPolicy forWrites(TokenGuard guard, String lock) {
-        return of(guard, (method, path) -> READS.contains(method) ? null : lock);
+        return of(guard, (method, path) -> READ_METHODS.contains(method) ? null : lock);
     }
 
     /** Requires the lock that {@code locks} returns for the request. */
@@ -90,7 +90,7 @@ public final class FencingPolicy {
     }
 
     /** Runs the checks that need no I/O. Empty if they found nothing wrong. */
-    Optional<ProblemDetails> atSight(String lock, List<String> headers) {
+    Optional<ProblemDetails> checkLocally(String lock, List<String> headers) {
         if (headers.size() != 1) {
             String count = headers.isEmpty() ? "no" : "more than one";
             return Optional.of(ProblemDetails.badHeader("the request has " + count + " headers " + HEADER
@@ -120,23 +120,23 @@ public final class FencingPolicy {
      * Asks the cell, if the policy requires that. The future never fails: if the cell does not respond, the
      * result is a refusal.
      */
-    Future<Optional<ProblemDetails>> byTheCell(String sequencer) {
+    Future<Optional<ProblemDetails>> checkWithCell(String sequencer) {
         if (cell == null) {
             return Future.succeededFuture(Optional.empty());
         }
         return cell.call(LockApi.checkSequencer(sequencer))
                 .future()
-                .map(FencingPolicy::judged)
-                .recover(failure -> Future.succeededFuture(Optional.of(unanswered(failure))));
+                .map(FencingPolicy::problemIfInvalid)
+                .recover(failure -> Future.succeededFuture(Optional.of(problemOfFailedCheck(failure))));
     }
 
-    /** Whether {@link #byTheGuard} returns without blocking. */
+    /** Whether {@link #checkWithGuard} returns without blocking. */
     boolean guardAnswersAtOnce(String lock, Sequencer sequencer) {
         return guard.answersAtOnce(lock, sequencer.token());
     }
 
     /** The final check, by the guard. Blocks if a larger token must be saved. */
-    Optional<ProblemDetails> byTheGuard(String lock, Sequencer sequencer) {
+    Optional<ProblemDetails> checkWithGuard(String lock, Sequencer sequencer) {
         try {
             guard.admit(lock, sequencer.token());
             return Optional.empty();
@@ -153,7 +153,7 @@ public final class FencingPolicy {
         }
     }
 
-    private static Optional<ProblemDetails> judged(LockApi.Validity answer) {
+    private static Optional<ProblemDetails> problemIfInvalid(LockApi.Validity answer) {
         if (answer.valid()) {
             return Optional.empty();
         }
@@ -163,8 +163,8 @@ public final class FencingPolicy {
                 reason));
     }
 
-    private static ProblemDetails unanswered(Throwable failure) {
-        if (failure instanceof LockServiceException refused && Problems.isCode(refused, ABOUT_THE_SEQUENCER)) {
+    private static ProblemDetails problemOfFailedCheck(Throwable failure) {
+        if (failure instanceof LockServiceException refused && Problems.isCode(refused, BAD_SEQUENCER_CODES)) {
             return ProblemDetails.invalid("nothing was done: " + refused.detail(), null);
         }
         return new ProblemDetails(

@@ -37,21 +37,21 @@ public final class FileTokenStore implements TokenStore, Closeable {
      * loaders. A second attempt must not even open the lock file, because the operating system drops the process's lock when
      * any channel to that file is closed.
      */
-    private static final String OPEN = "io.lockservice.client.fencing.open:";
+    private static final String OPEN_FILE_PROPERTY_PREFIX = "io.lockservice.client.fencing.open:";
 
     private final Path file;
-    private final Path next;
+    private final Path temporaryFile;
     private final FileChannel lockFile;
     private final Map<String, Long> tokens = new TreeMap<>();
 
     private final AtomicBoolean isGuarded = new AtomicBoolean();
 
-    /** Not a monitor, because a virtual thread that blocks in one pins its carrier thread. */
-    private final Lock access = new ReentrantLock();
+    /** Guards the tokens and the file. It is not a monitor, because a virtual thread that blocks in a monitor pins its carrier thread. */
+    private final Lock accessLock = new ReentrantLock();
 
     private FileTokenStore(Path file, FileChannel lockFile) {
         this.file = file;
-        this.next = file.resolveSibling(file.getFileName() + ".new");
+        this.temporaryFile = file.resolveSibling(file.getFileName() + ".new");
         this.lockFile = lockFile;
     }
 
@@ -63,13 +63,13 @@ public final class FileTokenStore implements TokenStore, Closeable {
      */
     public static FileTokenStore open(Path file) throws IOException {
         Path real = realPath(file);
-        if (System.getProperties().putIfAbsent(OPEN + real, "") != null) {
-            throw inUse(real);
+        if (System.getProperties().putIfAbsent(OPEN_FILE_PROPERTY_PREFIX + real, "") != null) {
+            throw inUseException(real);
         }
         try {
-            return uninterrupted(() -> locked(real));
+            return uninterrupted(() -> lockAndRead(real));
         } catch (IOException | RuntimeException e) {
-            System.clearProperty(OPEN + real);
+            System.clearProperty(OPEN_FILE_PROPERTY_PREFIX + real);
             throw e;
         }
     }
@@ -83,12 +83,12 @@ public final class FileTokenStore implements TokenStore, Closeable {
                 : directory.toRealPath().resolve(absolute.getFileName());
     }
 
-    private static FileTokenStore locked(Path file) throws IOException {
+    private static FileTokenStore lockAndRead(Path file) throws IOException {
         FileChannel lockFile = FileChannel.open(
                 file.resolveSibling(file.getFileName() + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock(lockFile) == null) {
-                throw inUse(file);
+                throw inUseException(file);
             }
             FileTokenStore store = new FileTokenStore(file, lockFile);
             store.read();
@@ -99,30 +99,30 @@ public final class FileTokenStore implements TokenStore, Closeable {
         }
     }
 
-    private static IOException inUse(Path file) {
+    private static IOException inUseException(Path file) {
         return new IOException("the tokens in " + file + " are in use by another guard");
     }
 
     /** Reserves this store for one guard; throws if it already has one. */
     void guard() throws IOException {
         if (isGuarded.getAndSet(true)) {
-            throw inUse(file);
+            throw inUseException(file);
         }
     }
 
     @Override
     public Map<String, Long> load() {
-        access.lock();
+        accessLock.lock();
         try {
             return Map.copyOf(tokens);
         } finally {
-            access.unlock();
+            accessLock.unlock();
         }
     }
 
     @Override
     public void save(String resource, long token) throws IOException {
-        access.lock();
+        accessLock.lock();
         try {
             if (!lockFile.isOpen()) {
                 throw new IOException("the store of " + file + " is closed");
@@ -134,7 +134,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
             // the next request.
             tokens.putAll(uninterrupted(() -> write(all)));
         } finally {
-            access.unlock();
+            accessLock.unlock();
         }
     }
 
@@ -146,7 +146,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
         try {
             while (true) {
                 try {
-                    return work.done();
+                    return work.run();
                 } catch (ClosedByInterruptException e) {
                     interrupted |= Thread.interrupted();
                 }
@@ -159,19 +159,22 @@ public final class FileTokenStore implements TokenStore, Closeable {
     }
 
     private interface Work<T> {
-        T done() throws IOException;
+        T run() throws IOException;
     }
 
     private Map<String, Long> write(Map<String, Long> all) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(text(all).getBytes(StandardCharsets.US_ASCII));
         try (FileChannel out = FileChannel.open(
-                next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                temporaryFile,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.TRUNCATE_EXISTING)) {
             while (bytes.hasRemaining()) {
                 out.write(bytes);
             }
             out.force(true);
         }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         forceDirectory();
         return all;
     }
@@ -179,14 +182,14 @@ public final class FileTokenStore implements TokenStore, Closeable {
     /** Closes the store, so that the file can be opened again. Later saves fail. */
     @Override
     public void close() throws IOException {
-        access.lock();
+        accessLock.lock();
         try {
             if (lockFile.isOpen()) {
                 lockFile.close();
-                System.clearProperty(OPEN + file);
+                System.clearProperty(OPEN_FILE_PROPERTY_PREFIX + file);
             }
         } finally {
-            access.unlock();
+            accessLock.unlock();
         }
     }
 

@@ -59,17 +59,17 @@ public final class JdkSequencerFilter extends Filter {
 
     private Optional<ProblemDetails> refusal(HttpExchange exchange, String lock) throws IOException {
         List<String> headers = exchange.getRequestHeaders().getOrDefault(FencingPolicy.HEADER, List.of());
-        Optional<ProblemDetails> atSight = policy.atSight(lock, headers);
-        if (atSight.isPresent()) {
-            return atSight;
+        Optional<ProblemDetails> localRefusal = policy.checkLocally(lock, headers);
+        if (localRefusal.isPresent()) {
+            return localRefusal;
         }
-        Optional<ProblemDetails> byTheCell = await(policy.byTheCell(headers.get(0)));
-        return byTheCell.isPresent()
-                ? byTheCell
-                : policy.byTheGuard(lock, sequencer(exchange).orElseThrow());
+        Optional<ProblemDetails> cellRefusal = await(policy.checkWithCell(headers.get(0)));
+        return cellRefusal.isPresent()
+                ? cellRefusal
+                : policy.checkWithGuard(lock, sequencer(exchange).orElseThrow());
     }
 
-    /** Needs no timeout, because the client's operation has one. */
+    /** Blocks until the future is complete. No timeout is needed, because the client's operation has one. */
     private static <T> T await(Future<T> future) throws IOException {
         try {
             return Await.result(future);

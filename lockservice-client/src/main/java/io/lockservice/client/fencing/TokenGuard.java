@@ -21,17 +21,17 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * {@code WHERE fence_token <= ?} in SQL.
  */
 public final class TokenGuard {
-    private final Map<String, Mark> marks = new ConcurrentHashMap<>();
+    private final Map<String, LargestToken> largestTokens = new ConcurrentHashMap<>();
     private final TokenStore store;
 
     private TokenGuard(TokenStore store, Map<String, Long> saved) {
         this.store = store;
-        saved.forEach((resource, token) -> marks.put(resource, new Mark(token)));
+        saved.forEach((resource, token) -> largestTokens.put(resource, new LargestToken(token)));
     }
 
     /** Creates a guard that forgets all tokens when the process ends. For resources whose data is lost then, too. */
     public static TokenGuard inMemory() {
-        return new TokenGuard(new Forgetful(), Map.of());
+        return new TokenGuard(new NoOpStore(), Map.of());
     }
 
     /**
@@ -55,11 +55,11 @@ public final class TokenGuard {
      * @throws UncheckedIOException if the token could not be saved; the request is not admitted
      */
     public void admit(String resource, long token) {
-        Mark mark = mark(resource, token);
-        if (mark.isNews(token)) {
-            checkBeforeRaising(resource, mark, token);
-            mark.actions.writeLock().lock();
-            raise(resource, mark, token);
+        LargestToken largestToken = largestTokenOf(resource, token);
+        if (largestToken.differsFrom(token)) {
+            checkBeforeRaising(resource, largestToken, token);
+            largestToken.actionLock.writeLock().lock();
+            raise(resource, largestToken, token);
         }
     }
 
@@ -76,102 +76,107 @@ public final class TokenGuard {
      * @throws Exception if the action throws it
      */
     public <T> T write(String resource, long token, Callable<T> action) throws Exception {
-        Mark mark = mark(resource, token);
-        if (mark.isNews(token)) {
-            checkBeforeRaising(resource, mark, token);
-            mark.actions.writeLock().lockInterruptibly();
-            raise(resource, mark, token);
+        LargestToken largestToken = largestTokenOf(resource, token);
+        if (largestToken.differsFrom(token)) {
+            checkBeforeRaising(resource, largestToken, token);
+            largestToken.actionLock.writeLock().lockInterruptibly();
+            raise(resource, largestToken, token);
         }
-        mark.actions.readLock().lockInterruptibly();
+        largestToken.actionLock.readLock().lockInterruptibly();
         try {
             // A larger token may have been admitted before this thread got the read lock.
-            check(resource, mark, token);
+            check(resource, largestToken, token);
             return action.call();
         } finally {
-            mark.actions.readLock().unlock();
+            largestToken.actionLock.readLock().unlock();
         }
     }
 
     /** Returns the largest token seen for {@code resource}, or empty if there is none. */
     public OptionalLong largest(String resource) {
-        Mark mark = marks.get(resource);
-        return mark == null || mark.seen == 0 ? OptionalLong.empty() : OptionalLong.of(mark.seen);
+        LargestToken largestToken = largestTokens.get(resource);
+        return largestToken == null || largestToken.seenToken == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(largestToken.seenToken);
     }
 
     /** Whether {@link #admit} would return or throw without waiting for the disk. */
     boolean answersAtOnce(String resource, long token) {
-        Mark mark = marks.get(resource);
-        return store instanceof Forgetful || (mark != null && (token < mark.seen || token == mark.kept));
+        LargestToken largestToken = largestTokens.get(resource);
+        return store instanceof NoOpStore
+                || (largestToken != null && (token < largestToken.seenToken || token == largestToken.savedToken));
     }
 
     /** Throws if the token is too small. Does not remember the token. */
     void check(String resource, long token) {
-        Mark mark = marks.get(resource);
-        if (mark != null) {
-            check(resource, mark, token);
+        LargestToken largestToken = largestTokens.get(resource);
+        if (largestToken != null) {
+            check(resource, largestToken, token);
         }
     }
 
-    private Mark mark(String resource, long token) {
+    private LargestToken largestTokenOf(String resource, long token) {
         if (token <= 0) {
             throw new IllegalArgumentException("a token must be above 0, not " + token);
         }
-        Mark mark = marks.get(resource);
-        return mark == null ? marks.computeIfAbsent(resource, ignored -> new Mark(0)) : mark;
+        LargestToken largestToken = largestTokens.get(resource);
+        return largestToken == null
+                ? largestTokens.computeIfAbsent(resource, ignored -> new LargestToken(0))
+                : largestToken;
     }
 
-    private static void check(String resource, Mark mark, long token) {
-        long seen = mark.seen;
-        if (token < seen) {
-            throw new StaleTokenException(resource, token, seen);
+    private static void check(String resource, LargestToken largestToken, long token) {
+        long seenToken = largestToken.seenToken;
+        if (token < seenToken) {
+            throw new StaleTokenException(resource, token, seenToken);
         }
     }
 
-    private static void checkBeforeRaising(String resource, Mark mark, long token) {
-        check(resource, mark, token);
-        if (mark.actions.getReadHoldCount() > 0) {
+    private static void checkBeforeRaising(String resource, LargestToken largestToken, long token) {
+        check(resource, largestToken, token);
+        if (largestToken.actionLock.getReadHoldCount() > 0) {
             throw new IllegalStateException(
                     "an action for " + resource + " must not use the guard again with a larger token");
         }
     }
 
     /** Saves the token. The caller holds the write lock, and this method releases it. */
-    private void raise(String resource, Mark mark, long token) {
+    private void raise(String resource, LargestToken largestToken, long token) {
         try {
-            check(resource, mark, token);
-            if (token != mark.kept) {
+            check(resource, largestToken, token);
+            if (token != largestToken.savedToken) {
                 // Set before the token is saved, so that smaller tokens are refused even if the disk fails.
-                mark.seen = token;
+                largestToken.seenToken = token;
                 store.save(resource, token);
-                mark.kept = token;
+                largestToken.savedToken = token;
             }
         } catch (IOException e) {
             throw new UncheckedIOException("token " + token + " for " + resource + " could not be saved", e);
         } finally {
-            mark.actions.writeLock().unlock();
+            largestToken.actionLock.writeLock().unlock();
         }
     }
 
     /**
-     * The tokens of one resource. {@code kept} is saved and survives a restart; {@code seen} may be larger. Both only increase,
-     * under the write lock.
+     * The largest token of one resource. {@code savedToken} is in the store and survives a restart; {@code seenToken} may be larger. Both only
+     * increase, under the write lock.
      */
-    private static final class Mark {
-        private final ReentrantReadWriteLock actions = new ReentrantReadWriteLock();
-        private volatile long seen;
-        private volatile long kept;
+    private static final class LargestToken {
+        private final ReentrantReadWriteLock actionLock = new ReentrantReadWriteLock();
+        private volatile long seenToken;
+        private volatile long savedToken;
 
-        Mark(long saved) {
-            seen = saved;
-            kept = saved;
+        LargestToken(long saved) {
+            seenToken = saved;
+            savedToken = saved;
         }
 
-        boolean isNews(long token) {
-            return token != kept || token != seen;
+        boolean differsFrom(long token) {
+            return token != savedToken || token != seenToken;
         }
     }
 
-    private static final class Forgetful implements TokenStore {
+    private static final class NoOpStore implements TokenStore {
         @Override
         public Map<String, Long> load() {
             return Map.of();

@@ -44,23 +44,23 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
             return;
         }
         List<String> headers = request.headers().getAll(FencingPolicy.HEADER);
-        Optional<ProblemDetails> refusal = policy.atSight(lock, headers);
+        Optional<ProblemDetails> refusal = policy.checkLocally(lock, headers);
         if (refusal.isPresent()) {
             refuse(request, refusal.get());
             return;
         }
         request.pause();
-        policy.byTheCell(headers.get(0))
-                .compose(byTheCell -> byTheCell.isPresent()
-                        ? Future.succeededFuture(byTheCell)
-                        : byTheGuard(lock, sequencer(request).orElseThrow()))
-                .onComplete((last, failure) -> {
-                    if (last == null) {
+        policy.checkWithCell(headers.get(0))
+                .compose(cellRefusal -> cellRefusal.isPresent()
+                        ? Future.succeededFuture(cellRefusal)
+                        : checkWithGuard(lock, sequencer(request).orElseThrow()))
+                .onComplete((finalRefusal, failure) -> {
+                    if (finalRefusal == null) {
                         // Only a bug leads here. Refuse the request, so that it does not bypass the check.
                         request.response().setStatusCode(500).end();
-                    } else if (last.isPresent()) {
+                    } else if (finalRefusal.isPresent()) {
                         request.resume();
-                        refuse(request, last.get());
+                        refuse(request, finalRefusal.get());
                     } else {
                         // The body arrives in a later task,
                         // so the handler has time to register for it or to pause the request again.
@@ -70,12 +70,12 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
                 });
     }
 
-    private Future<Optional<ProblemDetails>> byTheGuard(String lock, Sequencer sequencer) {
+    private Future<Optional<ProblemDetails>> checkWithGuard(String lock, Sequencer sequencer) {
         Context context = Vertx.currentContext();
         if (context == null || policy.guardAnswersAtOnce(lock, sequencer)) {
-            return Future.succeededFuture(policy.byTheGuard(lock, sequencer));
+            return Future.succeededFuture(policy.checkWithGuard(lock, sequencer));
         }
-        return context.executeBlocking(() -> policy.byTheGuard(lock, sequencer), false);
+        return context.executeBlocking(() -> policy.checkWithGuard(lock, sequencer), false);
     }
 
     private static void refuse(HttpServerRequest request, ProblemDetails refusal) {

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class LockServiceNameResolverProvider extends NameResolverProvider {
     private static final String SCHEME = "lockservice";
 
-    /** Below the 5 of DNS. The provider with the highest priority also gets the targets without a scheme. */
+    /**
+     * This provider's priority. It is below the 5 of gRPC's DNS provider, because the highest priority also gets the targets without a
+     * scheme.
+     */
     private static final int PRIORITY = 1;
 
     private final NameRegistry registry;
@@ -39,7 +42,8 @@ public final class LockServiceNameResolverProvider extends NameResolverProvider 
     /** Creates a provider. Close the channels before {@code registry}, or they keep the instances last known. */
     public static LockServiceNameResolverProvider of(NameRegistry registry) {
         return Libraries.GRPC.start(() -> {
-            // The newest class of gRPC that a resolver uses. Without it, a channel would fail only at its first call.
+            // Load the newest gRPC class that the resolver needs, so that an old gRPC fails here and not at the first
+            // call.
             StatusOr.fromValue(List.of());
             return new LockServiceNameResolverProvider(registry);
         });

@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The earlier versions of a cell's files. It needs no session. Thread-safe.
+ * Reads earlier versions of a cell's files, and rolls back to them. It needs no session. Thread-safe.
  *
  * <p>Futures complete as {@link LockServiceClient} describes. They fail with {@code version-gone} if a version is not kept, and with
  * {@code replica-too-old} in a cell of a release without history.
@@ -46,10 +46,12 @@ public final class History {
 
     /** The content that a file had at {@code moment}. Fails with {@code no-such-node} if it did not exist then. */
     public Pending<byte[]> read(String name, Moment moment) {
-        return send(HistoryApi.readVersion(checked(name), moment)).map(Buffer::getBytes);
+        return send(HistoryApi.readVersion(checkedName(name), moment)).map(Buffer::getBytes);
     }
 
-    /** Finds what would give a file, or all that is at and below a directory, the contents of the moment {@code to}. Changes nothing. */
+    /**
+     * Plans a rollback of a file, or of a directory with everything below it, to the contents at the moment {@code to}. Changes nothing.
+     */
     public Pending<Rollback> planRollback(String name, Moment to) {
         return plan(name, to, null);
     }
@@ -61,7 +63,7 @@ public final class History {
 
     /** Drops all earlier versions of a file for good. Its current content stays. Needs the right {@code change}. */
     public Pending<Void> erase(String name) {
-        return send(HistoryApi.eraseHistory(checked(name)));
+        return send(HistoryApi.eraseHistory(checkedName(name)));
     }
 
     /** The rules for the names that the caller may read. */
@@ -81,25 +83,26 @@ public final class History {
             throw new IllegalArgumentException("keep must be positive, or zero for no limit, not " + keep);
         }
         long keepMs = keep.isZero() ? 0 : Math.max(1, Checked.wait(keep).toMillis());
-        return send(HistoryApi.setHistoryRule(checked(name), versions, keepMs)).map(HistoryApi.Rule::offered);
+        return send(HistoryApi.setHistoryRule(checkedName(name), versions, keepMs))
+                .map(HistoryApi.Rule::offered);
     }
 
-    /** Removes the rule of exactly this name, so that the one above it counts. Fails with {@code not-found} if there is none. */
+    /** Removes the rule of exactly this name, so that the nearest rule above it applies. Fails with {@code not-found} if there is none. */
     public Pending<Void> removeRule(String name) {
-        return send(HistoryApi.removeHistoryRule(checked(name)));
+        return send(HistoryApi.removeHistoryRule(checkedName(name)));
     }
 
     private Pending<List<FileVersion>> list(String name, boolean deleted, int limit) {
         return Pages.atMost(
                         limit,
                         this::send,
-                        HistoryApi.listVersions(checked(name), deleted, limit),
+                        HistoryApi.listVersions(checkedName(name), deleted, limit),
                         HistoryApi.Versions::versions)
                 .map(all -> all.stream().map(HistoryApi.Version::offered).toList());
     }
 
     private Pending<Rollback> plan(String name, Moment to, @Nullable Long unchangedSince) {
-        return send(HistoryApi.planRollback(checked(name), to, unchangedSince))
+        return send(HistoryApi.planRollback(checkedName(name), to, unchangedSince))
                 .map(plan -> new Rollback(this, name, to, plan));
     }
 
@@ -114,8 +117,8 @@ public final class History {
                 sent::cancel);
     }
 
-    /** The cell judges a name. But one with another beginning would make the path of another route. */
-    private static String checked(String name) {
+    /** Rejects a name that does not start with {@code /ls/}, because its URL could match another route. The cell checks the rest. */
+    private static String checkedName(String name) {
         return name.startsWith("/ls/") ? name : Checked.nodeName("a history", name);
     }
 }

@@ -26,9 +26,10 @@ public final class Rollback {
      * What happens to one node.
      *
      * @param name the node's whole name
-     * @param action with {@code KEEP}, the node did not exist then, but stays: its lock is in use, or it has children that stay
+     * @param action with {@code KEEP}, the node did not exist at the target moment, but stays: its lock is in use, or it has children that
+     *     stay
      * @param kind whether it is a file or a directory
-     * @param revision of the version that comes back; 0 if none does
+     * @param revision the revision of the version that is restored; 0 if none is
      */
     public record Change(String name, RollbackStep.Action action, NodeKind kind, long revision) {}
 
@@ -57,7 +58,7 @@ public final class Rollback {
         return plan.transactions() <= 1;
     }
 
-    /** The cell's revision at the time of this plan. A rollback to it undoes this one. */
+    /** The cell's revision at the time of this plan. To undo this rollback, roll back to that revision. */
     public long revision() {
         return plan.revision();
     }
@@ -72,7 +73,8 @@ public final class Rollback {
     }
 
     /**
-     * Makes the changes in as many transactions as they need. If it fails or is cancelled, the earlier ones stay: see {@link #committed}.
+     * Makes the changes in as many transactions as they need. If the call fails or is cancelled, the transactions that were already
+     * committed stay: see {@link #committed}.
      *
      * @return the revision after the last one
      */

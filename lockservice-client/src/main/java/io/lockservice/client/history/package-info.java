@@ -1,4 +1,4 @@
-/** The earlier versions of files, and rollbacks to them. */
+/** Lets programs read earlier versions of files, and roll back to them. */
 @NullMarked
 package io.lockservice.client.history;
 

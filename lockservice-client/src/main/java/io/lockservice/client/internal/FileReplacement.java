@@ -48,8 +48,7 @@ public final class FileReplacement {
         // can enter.
         Path hidden = file.resolveSibling(
                 ".lockctl-" + Long.toUnsignedString(ThreadLocalRandom.current().nextLong()) + ".part");
-        Path part =
-                Files.createDirectory(hidden, initialMode(hidden, OWNER_ONLY)).resolve("new");
+        Path part = Files.createDirectory(hidden, privateDirectoryMode(hidden)).resolve("new");
         try {
             letOwnerIn(hidden);
             boolean exists = Files.exists(file);
@@ -80,6 +79,16 @@ public final class FileReplacement {
             }
             Files.delete(hidden);
         }
+    }
+
+    /** Returns the attributes for a new file that only its owner can read and write. */
+    public static FileAttribute<?>[] privateFileMode(Path file) {
+        return initialMode(file, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    /** Returns the attributes for a new directory that only its owner can enter. */
+    public static FileAttribute<?>[] privateDirectoryMode(Path directory) {
+        return initialMode(directory, OWNER_ONLY);
     }
 
     /** The attributes that create {@code path} with this mode. Without POSIX modes, the path inherits its directory's rights. */

@@ -21,9 +21,7 @@ public final class MachineName {
             name = asHeader(
                     System.getenv().getOrDefault("COMPUTERNAME", System.getenv().getOrDefault("HOSTNAME", "")));
             if (name.isEmpty()) {
-                Thread lookup = new Thread(MachineName::lookUp, "lockservice-host-name");
-                lookup.setDaemon(true);
-                lookup.start();
+                DaemonThreads.start("lockservice-host-name", MachineName::lookUp);
             }
         }
     }

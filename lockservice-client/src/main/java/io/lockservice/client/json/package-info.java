@@ -1,4 +1,4 @@
-/** A released class that has moved to {@code client.protocol}. It stays here for the programs that import it. */
+/** Keeps the old name of a released JSON class that has moved to {@code client.protocol}, so that programs which import it still work. */
 @NullMarked
 package io.lockservice.client.json;
 

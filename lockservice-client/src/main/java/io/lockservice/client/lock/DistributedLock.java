@@ -24,16 +24,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks of a session (Burrows, section 2.4). A lock belongs to the session, not to a thread: any thread that has the
+ * Acquires locks for one session (Burrows, section 2.4). A lock belongs to the session, not to a thread: any thread that has the
  * {@link HeldLock} may release it. A session can hold any number of locks.
  *
- * <p>A second request for a name in the same session waits until the first hold ends, unless both are shared.
- * Futures complete as {@link io.lockservice.client.LockServiceClient} describes, and fail with
- * a {@link LockServiceException}.
+ * <p>A second request for a name in the same session waits until the first hold ends, unless both are shared. Futures complete as
+ * {@link io.lockservice.client.LockServiceClient} describes, and fail with a {@link LockServiceException}.
  */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class DistributedLock {
-    private static final Set<ProblemCode> GONE =
+    private static final Set<ProblemCode> ALREADY_RELEASED_CODES =
             Set.of(ProblemCode.NOT_HELD, ProblemCode.NO_SUCH_NODE, ProblemCode.SEQUENCER_INVALID);
 
     private final Session session;
@@ -45,7 +44,7 @@ public final class DistributedLock {
         this.queues = new LocalQueues(session);
     }
 
-    /** The locks of {@code session}; always the same object. */
+    /** Returns the locks of {@code session}. Every call for one session returns the same object. */
     public static DistributedLock of(Session session) {
         return session.recipe(DistributedLock.class, DistributedLock::new);
     }
@@ -64,7 +63,7 @@ public final class DistributedLock {
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Starts to acquire the lock, and returns without waiting for it.
      *
      * @deprecated the name looks as if it blocks; use {@link #acquireAsync(String, LockOptions)}
      */
@@ -83,7 +82,7 @@ public final class DistributedLock {
     }
 
     /**
-     * Only begins the call, and returns at once.
+     * Starts an attempt to acquire a free lock, and returns without waiting for the result.
      *
      * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(String, LockOptions)}
      */
@@ -102,7 +101,10 @@ public final class DistributedLock {
         return request(absolute, options, LockApi.acquireLock(absolute).operation());
     }
 
-    /** Same as {@link #request(String, LockOptions)}, but sends {@code put}, which may go through a handle for example. */
+    /**
+     * Same as {@link #request(String, LockOptions)}, but the caller supplies the HTTP request {@code put} that acquires the lock, for
+     * example one that goes through a handle.
+     */
     public LockRequest request(String name, LockOptions options, Operation put) {
         LockRequest request = new LockRequest(this, absolute(name), options, put);
         request.begin();
@@ -126,7 +128,7 @@ public final class DistributedLock {
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Starts to acquire all these locks, and returns without waiting for them.
      *
      * @deprecated the name looks as if it blocks; use {@link #acquireAllAsync(Collection, LockOptions)}
      */
@@ -155,7 +157,7 @@ public final class DistributedLock {
     }
 
     /**
-     * Only begins the call, and returns at once.
+     * Starts an attempt to acquire all these locks, and returns without waiting for the result.
      *
      * @deprecated the name looks as if it blocks; use {@link #tryAcquireAllAsync(Collection)}
      */
@@ -164,7 +166,7 @@ public final class DistributedLock {
         return tryAcquireAllAsync(names);
     }
 
-    /** Blocks for a lock. Unless {@code options} name an actor, the calling thread is the actor. */
+    /** Blocks until the lock is held. For deadlock detection, the calling thread counts as the actor unless {@code options} name one. */
     HeldLock hold(String name, LockOptions options) throws InterruptedException {
         return options.actor().isEmpty()
                 ? actors.await(
@@ -191,7 +193,7 @@ public final class DistributedLock {
                         "the lock of " + name,
                         session::execute,
                         LockApi.releaseLock(name).fencedBy(sequencer).operation(),
-                        GONE);
+                        ALREADY_RELEASED_CODES);
     }
 
     /** The path of the node's lock in the HTTP API. */

@@ -14,48 +14,48 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock that was granted. It is not bound to a thread.
  *
- * <p>Send {@link #token()} with every write to what the lock protects, and let that resource refuse tokens smaller than the
- * largest it has seen. {@link #isHeld()} can be true just before the process is paused, and the lock lost after the pause: then
- * only the token protects the resource.
+ * <p>Send {@link #token()} with every write to what the lock protects, and let that resource refuse tokens smaller than the largest it has
+ * seen. {@link #isHeld()} can be true just before the process is paused, and the lock lost after the pause: then only the token protects
+ * the resource.
  *
- * <p>If the program never looks at a loss, {@link #close()} throws.
+ * <p>If the lock is lost and the program never notices, {@link #close()} throws.
  */
 public final class HeldLock implements AutoCloseable {
     private final SessionGrant grant;
     private final Session session;
     private final Loss loss;
-    private final long sinceNanos;
+    private final long acquiredNanos;
     private volatile boolean ended;
 
     /** Whether the program has released this hold, or has a listener for its loss. */
-    private volatile boolean isAttended;
+    private volatile boolean isReleasedOrHasListener;
 
-    /** Whether the latest answer to the program was that it does not hold the lock. */
-    private volatile boolean isTold;
+    /** Whether the program's latest query, such as {@link #isHeld()}, was answered with "not held". */
+    private volatile boolean wasToldNotHeld;
 
     private volatile long lostNanos;
 
-    private volatile @Nullable LockServiceException lostFor;
+    private volatile @Nullable LockServiceException lossReason;
 
     /** Whether a transaction that releases this hold is on its way. The cell may have given the lock to somebody else already. */
-    private volatile boolean isInDoubt;
+    private volatile boolean isReleaseInDoubt;
 
-    /** Whether the loop has seen the release or the loss. */
-    private boolean isObserved;
+    /** Whether the client's loop has processed the release or the loss of this hold. */
+    private boolean isEndProcessed;
 
-    /** The release in the cell; null unless this hold was the last of its grant. */
+    /** The request that releases the lock in the cell; null unless this hold was the last one that shared its grant. */
     private @Nullable GivingBack release;
 
-    private Runnable atEnd = () -> {};
+    private Runnable endTask = () -> {};
 
     HeldLock(SessionGrant grant) {
         this.grant = grant;
         this.session = grant.session;
         this.loss = new Loss(session.client().loop());
-        this.sinceNanos = session.client().loop().nanoTime();
+        this.acquiredNanos = session.client().loop().nanoTime();
     }
 
-    /** The name of the node, with the cell's real name. */
+    /** The name of the locked node, with the cell's real name instead of {@code local}. */
     public String name() {
         return grant.name;
     }
@@ -85,16 +85,16 @@ public final class HeldLock implements AutoCloseable {
      * as the lease runs out here, which is before it ends in the cell; true again if the session turns out to be safe.
      */
     public boolean isHeld() {
-        return told(holds());
+        return recordAnswer(holds());
     }
 
     private boolean holds() {
-        return !isInDoubt && !ended && session.state() == Session.State.SAFE;
+        return !isReleaseInDoubt && !ended && session.state() == Session.State.SAFE;
     }
 
-    /** Notes an answer to the program about whether it holds the lock. */
-    private boolean told(boolean isHeld) {
-        isTold = !isHeld;
+    /** Records whether the program is being told that it holds the lock, and returns {@code isHeld}. */
+    private boolean recordAnswer(boolean isHeld) {
+        wasToldNotHeld = !isHeld;
         return isHeld;
     }
 
@@ -103,8 +103,9 @@ public final class HeldLock implements AutoCloseable {
      * enough.
      */
     public boolean isOver() {
-        // In jeopardy the answer is false, which must not undo what the program knows.
-        return hasEnded() && !told(false);
+        // Record only an end. In jeopardy this returns false, which must not erase that the program was told "not
+        // held".
+        return hasEnded() && !recordAnswer(false);
     }
 
     boolean hasEnded() {
@@ -113,34 +114,34 @@ public final class HeldLock implements AutoCloseable {
 
     /** How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
     public long remainingMs() {
-        long remainingMs = isInDoubt || ended ? 0 : session.remainingMs();
-        told(remainingMs > 0);
+        long remainingMs = isReleaseInDoubt || ended ? 0 : session.remainingMs();
+        recordAnswer(remainingMs > 0);
         return remainingMs;
     }
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return grant.check(session.client()::call).map(this::told);
+        return grant.check(session.client()::call).map(this::recordAnswer);
     }
 
     /**
-     * Whether the lock was kept, as soon as that is known. While the session is in jeopardy, this waits until the cell answers
-     * or the session ends.
+     * Finds out whether the lock is still held or was lost. While the session is in jeopardy, this waits until the cell answers or the
+     * session ends.
      *
-     * @return false if the lock is lost. Fails with a {@link io.lockservice.client.NoLeaderException} if the cell does not
-     *     answer in time: ask again
+     * @return false if the lock is lost. Fails with a {@link io.lockservice.client.NoLeaderException} if the cell does not answer in time:
+     *     ask again
      */
     public Future<Boolean> settled() {
         return session.client().loop().call(() -> {
             if (ended || session.state() == Session.State.SAFE) {
-                return Future.succeededFuture(told(!loss.isSo()));
+                return Future.succeededFuture(recordAnswer(!loss.isSo()));
             }
             return grant.check(session::call)
-                    .map(valid -> valid || (isObserved && !loss.isSo()))
+                    .map(valid -> valid || (isEndProcessed && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)
                             : Future.failedFuture(failure))
-                    .map(this::told);
+                    .map(this::recordAnswer);
         });
     }
 
@@ -149,11 +150,11 @@ public final class HeldLock implements AutoCloseable {
      * already. The listener must not block.
      */
     public void onLost(Consumer<LockServiceException> listener) {
-        isAttended = true;
+        isReleasedOrHasListener = true;
         tellOfLoss(listener);
     }
 
-    /** The same for the client's own listeners, which tell the program nothing. */
+    /** Same as {@link #onLost}, for the client's internal listeners. Such a listener does not count as the program noticing the loss. */
     void tellOfLoss(Consumer<LockServiceException> listener) {
         loss.tell(listener);
     }
@@ -167,9 +168,9 @@ public final class HeldLock implements AutoCloseable {
      *     the release is then retried for as long as the session lives
      */
     public Future<Void> release() {
-        isAttended = true;
+        isReleasedOrHasListener = true;
         ended = true;
-        return session.client().loop().call(() -> released(GivingBack::inTime));
+        return session.client().loop().call(() -> releaseOnLoop(GivingBack::inTime));
     }
 
     /**
@@ -178,19 +179,20 @@ public final class HeldLock implements AutoCloseable {
      * @hidden
      */
     public Future<Void> releaseAtLast() {
-        isAttended = true;
+        isReleasedOrHasListener = true;
         ended = true;
-        return session.client().loop().call(() -> released(GivingBack::done));
+        return session.client().loop().call(() -> releaseOnLoop(GivingBack::done));
     }
 
     /**
-     * Runs {@code task} when this hold is released or lost, or at once if it was. For the recipe that acquired the lock, on the loop.
+     * Runs {@code task} when this hold is released or lost, or at once if it was. Only the recipe that acquired the lock may call this, on
+     * the client's loop.
      *
      * @hidden
      */
     public void atEnd(Runnable task) {
-        atEnd = task;
-        if (isObserved) {
+        endTask = task;
+        if (isEndProcessed) {
             task.run();
         }
     }
@@ -200,7 +202,7 @@ public final class HeldLock implements AutoCloseable {
      * loss. Does nothing if the lock was released or lost before.
      */
     public void giveUp() {
-        isAttended = true;
+        isReleasedOrHasListener = true;
         session.client().loop().execute(() -> {
             if (!isOver()) {
                 release();
@@ -213,7 +215,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Ends this hold for the program as a loss does, because its client closes. The cell keeps the lock, so that the work can stop. On the loop.
+     * Tells the program that this lock is lost, because the client is closing. The cell still keeps the lock, so that the program's work
+     * has time to stop. Call it on the client's loop.
      *
      * @hidden
      */
@@ -229,40 +232,44 @@ public final class HeldLock implements AutoCloseable {
      * Calls {@link #release} and waits up to 10 s for it, but not on an event loop.
      *
      * @throws LockServiceException with the code {@code lock-lost} if the lock was lost or its lease has run out, and the program has not
-     *     looked: neither this object nor {@link Session#isSafe} has told it so, it has no listener here or at the session, and no call
-     *     of this client was refused for the {@link #sequencer}. A release, or the closing of the session or client, is no loss
+     *     noticed. The program has noticed if this object or {@link Session#isSafe} has told it so, if it has a listener here or at the
+     *     session, or if a call of this client was refused for the {@link #sequencer}. A release, or the closing of the session or client,
+     *     is no loss
      */
     @Override
     public void close() {
-        LockServiceException unseen = isWatched() ? null : lossSoFar();
-        if (unseen != null) {
-            // The cell may be away, so a wait would only delay the news.
+        LockServiceException unnoticedLoss = isWatched() ? null : lossSoFar();
+        if (unnoticedLoss != null) {
+            // Do not wait for the release: the cell may be unreachable, and a wait would only delay the exception.
             release();
-            throw unseen;
+            throw unnoticedLoss;
         }
-        isAttended = true;
+        isReleasedOrHasListener = true;
         ended = true;
-        session.client().closing().close("the lock of " + name(), () -> released(GivingBack::done));
+        session.client().closing().close("the lock of " + name(), () -> releaseOnLoop(GivingBack::done));
     }
 
     /** Whether the program knows of a loss, if there is one. */
     boolean isWatched() {
-        // A transaction may have failed for another guard. After a true refusal, the loss shows within a lease.
-        long noticedNanos = lostFor == null ? session.client().loop().nanoTime() : lostNanos;
+        // Count a refused fenced call only if it came at most a lease before the loss was noticed. An earlier
+        // transaction may have failed because of another guard.
+        long noticedNanos = lossReason == null ? session.client().loop().nanoTime() : lostNanos;
         long earliestNanos = noticedNanos - TimeUnit.MILLISECONDS.toNanos(session.leaseMs());
-        return isAttended
-                || isTold
-                || session.isLossKnown(sinceNanos)
+        return isReleasedOrHasListener
+                || wasToldNotHeld
+                || session.isLossKnown(acquiredNanos)
                 || session.client().refusedFences().wasRefusedSince(sequencer(), earliestNanos);
     }
 
-    /** The error for work that has run until now; null if the lock is certainly held, or the program is releasing it. */
+    /**
+     * Returns the exception that reports a loss of the lock up to now; null if the lock is certainly held, or the program is releasing it.
+     */
     @Nullable
     LockServiceException lossSoFar() {
-        boolean isFine = ended || isInDoubt || session.state() == Session.State.SAFE;
-        // Read last, because a loss sets it before it ends the hold.
-        LockServiceException reason = lostFor;
-        if (reason == null && isFine) {
+        boolean isHeldOrReleasing = ended || isReleaseInDoubt || session.state() == Session.State.SAFE;
+        // Read the reason last, because a loss sets the reason before it ends the hold.
+        LockServiceException reason = lossReason;
+        if (reason == null && isHeldOrReleasing) {
             return null;
         }
         return new LockServiceException(
@@ -276,17 +283,17 @@ public final class HeldLock implements AutoCloseable {
         return name() + " (" + mode().label() + ", token " + token() + (holds() ? ", held)" : ", not held)");
     }
 
-    /** The grant is lost. The listeners are not called before {@link #tellLoss}, and not if this hold was released. */
+    /** Records that the grant is lost. The listeners are called later, by {@link #tellLoss}, unless this hold was already released. */
     void lost(LockServiceException reason) {
         if (!ended) {
             lostNanos = session.client().loop().nanoTime();
-            lostFor = reason;
+            lossReason = reason;
             ended = true;
             loss.happened(reason);
-            observeEnd(true);
-        } else if (loss.isSo() && !isObserved) {
-            // It was revoked.
-            observeEnd(true);
+            processEnd(true);
+        } else if (loss.isSo() && !isEndProcessed) {
+            // The hold was ended earlier by revoke().
+            processEnd(true);
         }
     }
 
@@ -295,45 +302,48 @@ public final class HeldLock implements AutoCloseable {
     }
 
     boolean mayBeReleased() {
-        return !hasEnded() && !isInDoubt;
+        return !hasEnded() && !isReleaseInDoubt;
     }
 
-    /** A transaction that releases this hold is about to be sent. Returns whether it needs a step in the cell for that. */
+    /**
+     * Called before a transaction that releases this hold is sent. Returns whether the transaction needs a step that releases the lock in
+     * the cell.
+     */
     boolean beginRelease(Future<Void> settled) {
-        isInDoubt = true;
+        isReleaseInDoubt = true;
         return grant.beginRelease(settled);
     }
 
-    /** The cell has executed that transaction's list with the release. */
+    /** Ends this hold after the cell has executed the transaction that releases it. */
     void finishRelease(boolean hadStep) {
         ended = true;
-        if (!isObserved) {
-            observeEnd(false);
+        if (!isEndProcessed) {
+            processEnd(false);
             release = grant.removeHolder(this, hadStep);
         }
     }
 
-    /** The cell has answered that transaction. Unless it has released this hold, the hold goes on. */
+    /** Called when the cell has answered a transaction that might release this hold. The hold continues unless it was released. */
     void keep() {
-        isInDoubt = false;
+        isReleaseInDoubt = false;
     }
 
     void tellLoss() {
         loss.tellAll();
     }
 
-    private Future<Void> released(Function<GivingBack, Future<Void>> result) {
-        if (!isObserved) {
-            observeEnd(false);
+    private Future<Void> releaseOnLoop(Function<GivingBack, Future<Void>> result) {
+        if (!isEndProcessed) {
+            processEnd(false);
             release = grant.removeHolder(this, false);
         }
         return release == null ? Future.succeededFuture() : result.apply(release);
     }
 
-    private void observeEnd(boolean isLost) {
-        isObserved = true;
-        long heldNanos = session.client().loop().nanoTime() - sinceNanos;
+    private void processEnd(boolean isLost) {
+        isEndProcessed = true;
+        long heldNanos = session.client().loop().nanoTime() - acquiredNanos;
         session.client().observers().tell(observer -> observer.lockEnded(name(), heldNanos, isLost));
-        atEnd.run();
+        endTask.run();
     }
 }

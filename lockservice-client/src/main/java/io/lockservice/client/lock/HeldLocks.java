@@ -68,7 +68,10 @@ public final class HeldLocks implements AutoCloseable {
                                 .mapEmpty());
     }
 
-    /** A program that has seen one of these locks lost has stopped its work under all of them. */
+    /**
+     * Returns the exception for a lost lock, unless the program has noticed a loss. A program that knows of one lost lock has stopped its
+     * work under all of them.
+     */
     private Optional<LockServiceException> unseenLoss() {
         List<HeldLock> lost =
                 all().stream().filter(lock -> lock.lossSoFar() != null).toList();

@@ -36,12 +36,15 @@ public record LockOptions(
         @Nullable String reclaim,
         String actor) {
 
-    private static final Pattern ACTOR = Pattern.compile("[\\x21-\\x7E]{0,64}");
+    private static final Pattern VALID_ACTOR = Pattern.compile("[\\x21-\\x7E]{0,64}");
 
-    /** Stands for a name that each call picks. It is no component of its own, because this record is released. */
+    /**
+     * The placeholder that {@link #withOwnActor} stores as the actor. Each call replaces it with a new name. A separate flag would change
+     * the components of this released record.
+     */
     private static final String OWN_ACTOR = "own-*";
 
-    private static final AtomicLong ACTORS = new AtomicLong();
+    private static final AtomicLong ACTOR_COUNTER = new AtomicLong();
     private static final LockOptions EXCLUSIVE =
             new LockOptions(LockMode.EXCLUSIVE, null, "", LockCreation.EPHEMERAL, 0, null);
 
@@ -49,10 +52,8 @@ public record LockOptions(
     public LockOptions {
         waitTime = waitTime == null ? null : Checked.wait(waitTime);
         Checked.text("a note", note, Request.Acquire.MAX_NOTE_CHARS);
-        if (lockDelayMs < 0 || lockDelayMs > 60_000) {
-            throw new IllegalArgumentException("lockDelayMs must be 0 to 60,000, not " + lockDelayMs);
-        }
-        if (!ACTOR.matcher(actor).matches()) {
+        Checked.lockDelayMs(lockDelayMs);
+        if (!VALID_ACTOR.matcher(actor).matches()) {
             throw new IllegalArgumentException(
                     "actor must have at most 64 visible ASCII characters, not '" + actor + "'");
         }
@@ -69,73 +70,76 @@ public record LockOptions(
         this(mode, waitTime, note, create, lockDelayMs, reclaim, "");
     }
 
-    /** An exclusive lock. Waits for as long as the session lives. */
+    /** Returns the options for an exclusive lock. Waits for as long as the session lives. */
     public static LockOptions exclusive() {
         return EXCLUSIVE;
     }
 
-    /** A lock that is shared with other sessions. Waits for as long as the session lives. */
+    /** Returns the options for a lock that is shared with other sessions. Waits for as long as the session lives. */
     public static LockOptions shared() {
         return EXCLUSIVE.withMode(LockMode.SHARED);
     }
 
-    /** With another mode. */
+    /** Returns a copy with another mode. */
     public LockOptions withMode(LockMode value) {
         return new LockOptions(value, waitTime, note, create, lockDelayMs, reclaim, actor);
     }
 
     /**
-     * Waits at most this long. If the cell does not answer, the wait ends at most half a second late, and a later grant is released.
+     * Returns a copy that waits at most this long. If the cell does not answer, the wait ends at most half a second late, and a later grant
+     * is released.
      */
     public LockOptions waitAtMost(Duration value) {
         return new LockOptions(mode, value, note, create, lockDelayMs, reclaim, actor);
     }
 
-    /** With a note for others to see. */
+    /** Returns a copy with a note for others to see. */
     public LockOptions withNote(String value) {
         return new LockOptions(mode, waitTime, value, create, lockDelayMs, reclaim, actor);
     }
 
     /**
-     * With another choice of what to do if the node does not exist. By default the cell creates it, and deletes it after use.
+     * Returns a copy with another choice of what to do if the node does not exist. By default the cell creates it, and deletes it after
+     * use.
      */
     public LockOptions withCreate(LockCreation value) {
         return new LockOptions(mode, waitTime, note, value, lockDelayMs, reclaim, actor);
     }
 
-    /** With a lock-delay, in milliseconds. */
+    /** Returns a copy with a lock-delay, in milliseconds. */
     public LockOptions withLockDelayMs(long value) {
         return new LockOptions(mode, waitTime, note, create, value, reclaim, actor);
     }
 
-    /** Reclaims a lock that was lost with its session. {@code sequencer} proves the earlier hold. */
+    /** Returns a copy that reclaims a lock that was lost with its session. {@code sequencer} proves the earlier hold. */
     public LockOptions reclaiming(String sequencer) {
         return new LockOptions(mode, waitTime, note, create, lockDelayMs, sequencer, actor);
     }
 
-    /** For this actor of the session. */
+    /** Returns a copy with this actor, which names the asking thread or task for deadlock detection. */
     public LockOptions withActor(String value) {
         return new LockOptions(mode, waitTime, note, create, lockDelayMs, reclaim, value);
     }
 
     /**
-     * Each call with these options is a new actor, so threads may share them. That actor holds no other lock and waits for none. So a
-     * request for one lock is never refused as a deadlock. {@link #actor()} is then {@code own-*}, and each call replaces the star.
+     * Returns a copy that makes each call a new actor, so threads may share these options. That actor holds no other lock and waits for
+     * none. So a request for one lock is never refused as a deadlock. {@link #actor()} is then {@code own-*}, and each call replaces the
+     * star.
      */
     public LockOptions withOwnActor() {
         return withActor(OWN_ACTOR);
     }
 
-    /** These options with the actor's real name, if each call is to have its own. */
+    /** Returns the options for one call, with a new actor name in place of the placeholder of {@link #withOwnActor}. */
     LockOptions forOneCall() {
         return actor.equals(OWN_ACTOR) ? withActor(newActor()) : this;
     }
 
     static String newActor() {
-        return "own-" + ACTORS.incrementAndGet();
+        return "own-" + ACTOR_COUNTER.incrementAndGet();
     }
 
-    /** The request, which is the same for every poll of this length. */
+    /** Builds the HTTP call for one poll that waits up to {@code pollMs}. Polls of equal length get identical calls. */
     ApiCall<Optional<LockApi.Grant>> request(Operation put, long pollMs) {
         return LockApi.acquireLock(put, mode, pollMs, create, note, lockDelayMs, reclaim, actor);
     }

@@ -22,22 +22,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a lock. It waits in a series of polls that are short enough for any proxy. The cell keeps the queue entry
- * between them, and when its leader changes.
+ * A request for a lock. The request waits in a series of long polls that are short enough for any proxy. The cell keeps the queue entry
+ * between the polls, and also when its leader changes.
  *
  * <table>
  * <caption>States of a request</caption>
  * <tr><th>from</th><th>event</th><th>to</th></tr>
- * <tr><td>IN_LINE</td><td>earlier requests of the session for this name have ended</td><td>ASKING</td></tr>
- * <tr><td>IN_LINE</td><td>it may read together with an earlier request</td><td>DELIVERED</td></tr>
- * <tr><td>IN_LINE</td><td>cancelled, or its time is over</td><td>ENDED</td></tr>
+ * <tr><td>QUEUED_LOCALLY</td><td>earlier requests of the session for this name have ended</td><td>ASKING</td></tr>
+ * <tr><td>QUEUED_LOCALLY</td><td>it can join an earlier shared hold of the session</td><td>DELIVERED</td></tr>
+ * <tr><td>QUEUED_LOCALLY</td><td>cancelled, or its time is over</td><td>ENDED</td></tr>
  * <tr><td>ASKING</td><td>still queued; no answer; a temporary refusal; its queue entry was removed</td><td>ASKING</td></tr>
  * <tr><td>ASKING</td><td>granted, and the session is safe</td><td>DELIVERED</td></tr>
  * <tr><td>ASKING</td><td>granted in jeopardy</td><td>UNCONFIRMED</td></tr>
  * <tr><td>UNCONFIRMED</td><td>the session is safe again</td><td>DELIVERED</td></tr>
  * <tr><td>ASKING, UNCONFIRMED</td><td>cancelled, refused, or its time is over</td><td>WITHDRAWING</td></tr>
- * <tr><td>WITHDRAWING</td><td>the cell has nothing of it, and no attempt is in flight</td><td>ENDED</td></tr>
- * <tr><td>IN_LINE, ASKING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
+ * <tr><td>WITHDRAWING</td><td>the cell has no hold or queue entry for it, and no attempt is in flight</td><td>ENDED</td></tr>
+ * <tr><td>QUEUED_LOCALLY, ASKING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
  * </table>
  */
 public final class LockRequest extends PendingLock {
@@ -46,13 +46,13 @@ public final class LockRequest extends PendingLock {
     private static final long LONG_LOCAL_WAIT_MS = 10_000;
 
     /** How long the cell may take after the end of the wait to report who holds the lock. */
-    private static final long ANSWER_MS = 500;
+    private static final long ANSWER_GRACE_MS = 500;
 
     private static final long MAX_POLL_MS = 20_000;
     private static final long QUICK_POLL_PAUSE_MS = 250;
 
     private enum State {
-        IN_LINE,
+        QUEUED_LOCALLY,
         ASKING,
         UNCONFIRMED,
         DELIVERED,
@@ -65,33 +65,36 @@ public final class LockRequest extends PendingLock {
     private final Retries retries;
     private final String name;
     private final LockOptions options;
-    private Operation put;
+    private Operation acquireOperation;
     private final Promise<Void> withdrawn = Promise.promise();
-    private final SessionListener watcher = new Watcher();
+    private final SessionListener sessionWatcher = new SessionWatcher();
     private final QueueEntry entry = new Entry();
 
-    private State state = State.IN_LINE;
+    private State state = State.QUEUED_LOCALLY;
     private @Nullable AcquirePolls polls;
     private @Nullable SessionGrant grant;
     private long pollMs;
     private int failures;
 
-    /** Whether the request is only tried before it waits. A poll may be queued in this client, also for a free lock. */
-    private boolean isTriedFirst;
+    /**
+     * Whether the current attempt asks for the lock without waiting. The client does that first when it is at its limit of waiting calls,
+     * because a long poll would be queued in the client even if the lock is free.
+     */
+    private boolean isTryingWithoutWait;
 
-    /** The loss of the lock may be reported before the answer that granted it arrives. */
+    /** Whether a session event has suggested that the lock is lost. Such an event can arrive before the reply that grants the lock. */
     private boolean mayBeLost;
 
     private Loop.@Nullable Timer deadline;
 
-    LockRequest(DistributedLock locks, String name, LockOptions options, Operation put) {
+    LockRequest(DistributedLock locks, String name, LockOptions options, Operation acquireOperation) {
         super(locks.session().client().loop());
         this.locks = locks;
         this.session = locks.session();
         this.retries = session.client().retries();
         this.name = name;
         this.options = options.forOneCall();
-        this.put = put;
+        this.acquireOperation = acquireOperation;
     }
 
     /**
@@ -109,7 +112,8 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Cancels the request, or releases what it was granted. Completes when the cell has nothing of it. For recipes.
+     * Cancels the request, or releases the lock if it was granted. Completes when the cell has neither a hold nor a queue entry for this
+     * request. For the client's own recipes.
      *
      * @hidden
      */
@@ -128,35 +132,35 @@ public final class LockRequest extends PendingLock {
 
     private void start() {
         String trace = loop.traceparent();
-        put = trace == null ? put : put.header(TraceId.HEADER, trace);
-        session.addOwnListener(watcher);
-        if (state == State.IN_LINE) {
+        acquireOperation = trace == null ? acquireOperation : acquireOperation.header(TraceId.HEADER, trace);
+        session.addOwnListener(sessionWatcher);
+        if (state == State.QUEUED_LOCALLY) {
             locks.queues().enter(name, entry);
         }
         Duration wait = options.waitTime();
-        if (wait != null && !wait.isZero() && (state == State.IN_LINE || state == State.ASKING)) {
-            deadline = loop.after(wait.toMillis(), this::timeIsOver);
-        } else if (state == State.IN_LINE) {
+        if (wait != null && !wait.isZero() && (state == State.QUEUED_LOCALLY || state == State.ASKING)) {
+            deadline = loop.after(wait.toMillis(), this::onWaitTimeout);
+        } else if (state == State.QUEUED_LOCALLY) {
             deadline = isTry()
-                    ? loop.after(retries.operationTimeoutMs(), this::timeIsOver)
-                    : loop.after(LONG_LOCAL_WAIT_MS, this::waitsLongLocally);
+                    ? loop.after(retries.operationTimeoutMs(), this::onWaitTimeout)
+                    : loop.after(LONG_LOCAL_WAIT_MS, this::logLongLocalWait);
         }
     }
 
-    private void timeIsOver() {
-        if (state == State.IN_LINE) {
+    private void onWaitTimeout() {
+        if (state == State.QUEUED_LOCALLY) {
             fail(new LockHeldException(
                     "this program held " + name + " in the same session until the wait was over"
                             + retries.becauseOfIdentity(),
                     List.of(),
                     0));
         } else if (!isTry()) {
-            deadline = loop.after(ANSWER_MS, this::answerDidNotCome);
+            deadline = loop.after(ANSWER_GRACE_MS, this::failWithoutAnswer);
         }
     }
 
-    /** The caller's waiting time is over, even if the cell has not answered. */
-    private void answerDidNotCome() {
+    /** Fails the request because the caller's wait is over and the cell has not answered. */
+    private void failWithoutAnswer() {
         fail(new LockHeldException(
                 "the cell did not answer within " + options.waitTime() + " whether " + name + " is free"
                         + retries.becauseOfIdentity(),
@@ -164,9 +168,12 @@ public final class LockRequest extends PendingLock {
                 0));
     }
 
-    /** Without an actor, the request may be waiting for a lock that its own caller holds. That cannot be detected, so log a hint. */
-    private void waitsLongLocally() {
-        if (state == State.IN_LINE) {
+    /**
+     * Logs a hint if the request still waits behind another request of its session. The caller may be waiting for a lock that it holds
+     * itself, which the client cannot detect without an actor.
+     */
+    private void logLongLocalWait() {
+        if (state == State.QUEUED_LOCALLY) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "a request for " + name
@@ -175,21 +182,25 @@ public final class LockRequest extends PendingLock {
         }
     }
 
-    private void reachedHead() {
+    /** Starts to ask the cell for the lock, under a new idempotency key. No earlier request of this session for the name is left. */
+    private void startPolling() {
         state = State.ASKING;
         pollMs = pollMs(options.waitTime(), waitedMs());
-        isTriedFirst = pollMs > 0 && polls == null && !session.client().hasRoomToWait();
-        long askedMs = isTriedFirst ? 0 : pollMs;
-        AcquirePolls begun = new AcquirePolls(
+        isTryingWithoutWait = pollMs > 0 && polls == null && !session.client().hasRoomToWait();
+        long askedMs = isTryingWithoutWait ? 0 : pollMs;
+        AcquirePolls newPolls = new AcquirePolls(
                 locks,
                 name,
-                options.request(put, askedMs)
+                options.request(acquireOperation, askedMs)
                         .with(first -> first.idempotencyKey(session.client().newIdempotencyKey())));
-        polls = begun;
-        poll(begun);
+        polls = newPolls;
+        poll(newPolls);
     }
 
-    /** Makes all polls equally long, so that their requests are equal: an idempotency key stands for one request. */
+    /**
+     * Returns the duration of each poll. All polls are equally long, because they share an idempotency key and so must be identical
+     * requests.
+     */
     private static long pollMs(@Nullable Duration waitTime, long waitedMs) {
         if (waitTime == null) {
             return MAX_POLL_MS;
@@ -199,62 +210,65 @@ public final class LockRequest extends PendingLock {
         return leftMs <= 0 ? 0 : (leftMs + polls - 1) / polls;
     }
 
-    private void poll(AcquirePolls with) {
+    private void poll(AcquirePolls currentPolls) {
         if (state != State.ASKING) {
             return;
         }
         long sentNanos = loop.nanoTime();
-        with.next().onComplete((answer, failure) -> {
+        currentPolls.next().onComplete((answer, failure) -> {
             if (state != State.ASKING) {
                 return;
             }
             if (answer != null && answer.isPresent()) {
-                granted(answer.get());
+                onGranted(answer.get());
             } else if (answer != null) {
-                stillQueued(with, sentNanos);
+                onStillQueued(currentPolls, sentNanos);
             } else if (failure != null) {
-                failed(with, failure);
+                onPollFailed(currentPolls, failure);
             }
         });
     }
 
-    private void granted(LockApi.Grant answer) {
+    private void onGranted(LockApi.Grant answer) {
         grant = new SessionGrant(
                 locks, name, options.mode(), answer, () -> locks.queues().leave(name, entry));
         state = State.UNCONFIRMED;
         deliverIfSafe();
     }
 
-    /** The lease may have run out while the answer was in flight. Then the cell has to confirm the session first. */
+    /**
+     * Hands the granted lock to the caller if the session is safe. If the lease ran out while the reply was in flight, the cell has to
+     * confirm the session first.
+     */
     private void deliverIfSafe() {
-        SessionGrant own = grant;
-        if (state == State.UNCONFIRMED && own != null && session.state() == Session.State.SAFE) {
-            share(own);
-            own.watch(mayBeLost);
+        SessionGrant ownGrant = grant;
+        if (state == State.UNCONFIRMED && ownGrant != null && session.state() == Session.State.SAFE) {
+            share(ownGrant);
+            ownGrant.watch(mayBeLost);
             locks.queues().granted(name);
         }
     }
 
-    /** Gets the lock through its own grant, or that of another reader. */
-    private void share(SessionGrant with) {
+    /** Completes the request with a hold on a grant: either the request's own grant, or a shared one of the same session. */
+    private void share(SessionGrant source) {
         stopWaiting(State.DELIVERED);
-        HeldLock lock = with.addHolder(options.actor());
+        HeldLock lock = source.addHolder(options.actor());
         withdrawn.tryComplete();
         promise.complete(lock);
     }
 
-    private void stillQueued(AcquirePolls with, long sentNanos) {
+    private void onStillQueued(AcquirePolls currentPolls, long sentNanos) {
         failures = 0;
         if (isWaitOver()) {
-            askWhoHolds();
+            failWithHolders();
         } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos) < pollMs / 2) {
-            loop.after(QUICK_POLL_PAUSE_MS, () -> poll(with));
+            loop.after(QUICK_POLL_PAUSE_MS, () -> poll(currentPolls));
         } else {
-            poll(with);
+            poll(currentPolls);
         }
     }
 
-    private void askWhoHolds() {
+    private void failWithHolders() {
         session.call(LockApi.getLock(name))
                 .future()
                 .onComplete((lock, failure) -> fail(new LockHeldException(
@@ -263,43 +277,46 @@ public final class LockRequest extends PendingLock {
                         lock == null ? 0 : lock.waiters().size())));
     }
 
-    /** A request that is in the cell's queue outlasts a full disk or a quota, too: it needs nothing more. */
-    private void failed(AcquirePolls with, Throwable failure) {
-        boolean mustWait = isTriedFirst
+    /**
+     * Handles a failed poll: polls again, or fails the request. A request that is already in the cell's queue keeps waiting after a refusal
+     * for a full disk or a quota, because it needs no more space.
+     */
+    private void onPollFailed(AcquirePolls currentPolls, Throwable failure) {
+        boolean mustWait = isTryingWithoutWait
                 && (failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED));
-        if (pollMs > 0 && !isWaitOver() && (mustWait || with.hasLostPlace(failure))) {
-            reachedHead();
+        if (pollMs > 0 && !isWaitOver() && (mustWait || currentPolls.hasLostPlace(failure))) {
+            startPolling();
             return;
         }
-        boolean passes = retries.goesOn(failure)
-                || (with.isQueued() && !Finality.of(failure).settles());
-        if (!passes || pollMs == 0 || isWaitOver()) {
+        boolean isRetryable = retries.goesOn(failure)
+                || (currentPolls.isQueued() && !Finality.of(failure).settles());
+        if (!isRetryable || pollMs == 0 || isWaitOver()) {
             fail(failure);
             return;
         }
-        // A caller that waits without a limit gets no other hint of an outage.
+        // Log the first failure, because a caller that waits without a limit gets no other hint of an outage.
         if (failures++ == 0) {
             retries.report(LOG, "still waiting for the lock of " + name + ", but the cell does not answer", failure, 1);
         }
-        loop.after(retries.pauseMs(failures), () -> poll(with));
+        loop.after(retries.pauseMs(failures), () -> poll(currentPolls));
     }
 
     /**
      * Fails the request, and releases what the cell may have for it. The request stays at the head of the local queue until that is done: a late
      * release would take the lock from the next request.
      */
-    private void fail(Throwable why) {
+    private void fail(Throwable cause) {
         if (state == State.DELIVERED || state == State.WITHDRAWING || state == State.ENDED) {
             return;
         }
-        AcquirePolls sent = why instanceof SessionExpiredException ? null : polls;
+        AcquirePolls sentPolls = cause instanceof SessionExpiredException ? null : polls;
         stopWaiting(State.WITHDRAWING);
-        if (sent == null) {
+        if (sentPolls == null) {
             end();
         } else {
-            sent.withdraw(withdrawn::tryComplete, this::end);
+            sentPolls.withdraw(withdrawn::tryComplete, this::end);
         }
-        promise.tryFail(why);
+        promise.tryFail(cause);
     }
 
     private void end() {
@@ -310,7 +327,7 @@ public final class LockRequest extends PendingLock {
 
     private void stopWaiting(State next) {
         state = next;
-        session.removeListener(watcher);
+        session.removeListener(sessionWatcher);
         if (deadline != null) {
             deadline.cancel();
             deadline = null;
@@ -344,29 +361,29 @@ public final class LockRequest extends PendingLock {
 
         @Override
         public boolean isOf(String actor) {
-            SessionGrant now = grant();
+            SessionGrant currentGrant = grant();
             return !actor.isEmpty()
                     && !isLeaving()
-                    && (now == null ? options.actor().equals(actor) : now.isHeldBy(actor));
+                    && (currentGrant == null ? options.actor().equals(actor) : currentGrant.isHeldBy(actor));
         }
 
         @Override
         public void reachedHead() {
-            LockRequest.this.reachedHead();
+            LockRequest.this.startPolling();
         }
 
         @Override
-        public void share(SessionGrant with) {
-            LockRequest.this.share(with);
+        public void share(SessionGrant source) {
+            LockRequest.this.share(source);
         }
 
         @Override
-        public void fail(Throwable why) {
-            LockRequest.this.fail(why);
+        public void fail(Throwable cause) {
+            LockRequest.this.fail(cause);
         }
     }
 
-    private final class Watcher implements SessionListener {
+    private final class SessionWatcher implements SessionListener {
         @Override
         public void event(Session from, Event event) {
             mayBeLost |= SessionGrant.mayEnd(event, name);

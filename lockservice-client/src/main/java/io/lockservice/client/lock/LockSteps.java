@@ -10,8 +10,8 @@ import io.lockservice.client.txn.Transaction;
 import io.lockservice.client.txn.TransactionResult;
 
 /**
- * The steps of a {@link Transaction} that acquire and release locks. They need a session, and never wait for a holder. Each list of
- * steps may name a lock once, and both lists must do the same with it, or the commit throws {@link IllegalArgumentException}.
+ * The steps of a {@link Transaction} that acquire and release locks. They need a session, and never wait for a holder. Each list of steps
+ * may name a lock once, and both lists must do the same with it, or the commit throws {@link IllegalArgumentException}.
  *
  * <p>Before it sends anything, the client checks the steps of both lists against the session's other locks. The commit fails with
  * {@link io.lockservice.client.LockHeldException} if the session holds or waits for a lock to acquire, unless both are shared, and with
@@ -20,8 +20,9 @@ import io.lockservice.client.txn.TransactionResult;
  * <p>If the commit is cancelled after it was sent, or its outcome is unknown, the client releases every lock that a step names, and makes
  * sure that the cell does not execute the transaction later. The other steps may have been executed.
  *
- * <p>Readers of one session share one grant. The cell does not see a step that only joins or leaves them, so that step works even if
- * an operator has just released the grant. A step cannot set a note, lock-delay or actor: use {@code acquireAllAsync} for that.
+ * <p>Readers of one session share one grant. The cell does not see a step that only adds a reader to that grant or removes one, so that
+ * step works even if an operator has just released the grant. A step cannot set a note, lock-delay or actor: use {@code acquireAllAsync}
+ * for that.
  */
 public final class LockSteps {
     private LockSteps() {}
@@ -44,7 +45,7 @@ public final class LockSteps {
         return Step.committedBy(new Release(lock));
     }
 
-    private interface OfLock extends Committer {
+    private interface LockCommitter extends Committer {
         @Override
         default Pending<TransactionResult> commit(Transaction transaction, Session session) {
             try {
@@ -55,7 +56,7 @@ public final class LockSteps {
         }
     }
 
-    record Acquire(String name, LockMode mode) implements OfLock {}
+    record Acquire(String name, LockMode mode) implements LockCommitter {}
 
-    record Release(HeldLock lock) implements OfLock {}
+    record Release(HeldLock lock) implements LockCommitter {}
 }

@@ -7,20 +7,21 @@ import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 
 /**
- * A read-write lock: many can hold it to read, or one to write. Both views are the lock of the same node, in the cell's two
- * modes. The cell serves requests in order, so later readers do not overtake a waiting writer.
+ * A read-write lock: many can hold it to read, or one to write. Both views are the lock of the same node, in the cell's two modes. The cell
+ * serves requests in order, so later readers do not overtake a waiting writer.
  *
- * <p>Readers of one session read at the same time. They share the session's grant, so they have the same token. A held lock cannot
- * change its mode: release it and acquire it again.
+ * <p>Readers of one session read at the same time. They share the session's grant, so they have the same token. A held lock cannot change
+ * its mode: release it and acquire it again.
  *
  * <p>The cell refuses a wait as a deadlock only if it is known who holds and waits: with {@link View#hold}, or with an actor in the
  * options. Any other request counts as a task that holds no other lock.
  *
- * <p>A holder that requests the write lock waits for itself. It fails with {@code deadlock} only if both requests have the same actor
- * and the wait has no limit. The readers' grant has the actor of the first, so the cell misses a deadlock of a later reader, and may
- * refuse a harmless wait of the first. A writer enters the cell's queue only when the readers of its own session have finished.
+ * <p>A holder that requests the write lock waits for itself. It fails with {@code deadlock} only if both requests have the same actor and
+ * the wait has no limit. The readers' grant has the actor of the session's first reader, so the cell misses a deadlock of a later reader,
+ * and may refuse a harmless wait of the first reader. A writer enters the cell's queue only when the readers of its own session have
+ * finished.
  */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class SharedLock {
     private final String name;
     private final View read;
@@ -56,7 +57,7 @@ public final class SharedLock {
         return name;
     }
 
-    /** The lock in one of its modes, whatever mode the options have. Thread-safe. */
+    /** The read or the write side of a {@link SharedLock}. A view ignores the mode in the options that it is given. Thread-safe. */
     public static final class View {
         private final DistributedLock locks;
         private final String name;
@@ -78,7 +79,7 @@ public final class SharedLock {
         }
 
         /**
-         * Only begins the wait, and returns at once.
+         * Starts to acquire the lock, and returns without waiting for it.
          *
          * @deprecated the name looks as if it blocks; use {@link #acquireAsync()}
          */
@@ -93,11 +94,11 @@ public final class SharedLock {
          * @return the lock once it is held. Fails as {@link LockRequest#held()} does
          */
         public Future<HeldLock> acquireAsync(LockOptions options) {
-            return locks.acquireAsync(name, completed(options));
+            return locks.acquireAsync(name, withModeAndActor(options));
         }
 
         /**
-         * Only begins the wait, and returns at once.
+         * Starts to acquire the lock, and returns without waiting for it.
          *
          * @deprecated the name looks as if it blocks; use {@link #acquireAsync(LockOptions)}
          */
@@ -117,7 +118,7 @@ public final class SharedLock {
         }
 
         /**
-         * Only begins the call, and returns at once.
+         * Starts an attempt to acquire a free lock, and returns without waiting for the result.
          *
          * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync()}
          */
@@ -128,11 +129,11 @@ public final class SharedLock {
 
         /** Same as {@link #tryAcquireAsync()}, with options. */
         public Future<HeldLock> tryAcquireAsync(LockOptions options) {
-            return locks.tryAcquireAsync(name, completed(options));
+            return locks.tryAcquireAsync(name, withModeAndActor(options));
         }
 
         /**
-         * Only begins the call, and returns at once.
+         * Starts an attempt to acquire a free lock, and returns without waiting for the result.
          *
          * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(LockOptions)}
          */
@@ -147,12 +148,12 @@ public final class SharedLock {
          * @throws LockServiceException {@code bad-name} or {@code wrong-cell}, which {@link #acquireAsync} reports in its future
          */
         public LockRequest request(LockOptions options) {
-            return locks.request(name, completed(options));
+            return locks.request(name, withModeAndActor(options));
         }
 
         /**
-         * Blocks until the lock is held, for a {@code try} statement in which this thread releases it. Fails as
-         * {@link LockRequest#await} does, and with {@code deadlock} if the thread would wait for one that waits for it, or for itself.
+         * Blocks until the lock is held, for a {@code try} statement in which this thread releases it. Fails as {@link LockRequest#await}
+         * does, and with {@code deadlock} if this thread would wait for itself, directly or through other threads.
          */
         public HeldLock hold() throws InterruptedException {
             return hold(LockOptions.exclusive());
@@ -163,8 +164,11 @@ public final class SharedLock {
             return locks.hold(name, options.withMode(mode));
         }
 
-        /** Without an actor, the cell would take all requests of the session for those of one task. */
-        private LockOptions completed(LockOptions options) {
+        /**
+         * Returns the options with this view's mode, and with an actor of their own if they name none. Without an actor, the cell would
+         * treat all requests of the session as one task.
+         */
+        private LockOptions withModeAndActor(LockOptions options) {
             return (options.actor().isEmpty() ? options.withOwnActor() : options).withMode(mode);
         }
     }

@@ -30,7 +30,7 @@ public record CacheStats(long hits, long misses, long invalidations, long evicti
                 bytes + other.bytes);
     }
 
-    /** Only the counters, because the entries are gone when the session has ended. */
+    /** Returns the statistics of a session that has ended: the counters stay, but the cache has no entries. */
     CacheStats ended() {
         return new CacheStats(hits, misses, invalidations, evictions, 0, 0);
     }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>After a call has failed because the session has ended, all later calls fail too. So the calls that were not executed are
  * always the last ones.
  */
-@SuppressWarnings("InlineMeSuggester") // The client does not depend on the annotations of Error Prone.
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class Handle {
     private final Nodes nodes;
     private final Session session;
@@ -51,11 +51,11 @@ public final class Handle {
     private final boolean created;
     private final Stat stat;
 
-    private final Set<Call<?>> underWay = new LinkedHashSet<>();
-    private volatile @Nullable LockServiceException unusable;
-    private volatile @Nullable String fence;
-    private @Nullable HeldLock held;
-    private @Nullable Future<Void> closing;
+    private final Set<Call<?>> callsInProgress = new LinkedHashSet<>();
+    private volatile @Nullable LockServiceException unusableReason;
+    private volatile @Nullable String fencingSequencer;
+    private @Nullable HeldLock heldLock;
+    private @Nullable Future<Void> closeResult;
 
     Handle(Nodes nodes, Name name, String id, OpenOptions options, boolean created, Stat stat) {
         this.nodes = nodes;
@@ -158,17 +158,17 @@ public final class Handle {
      */
     public Pending<HeldLock> acquireAsync(LockOptions lock) {
         return call(() -> {
-            HeldLock before = held;
-            if (before == null || before.isOver() || before.mode() != lock.mode()) {
+            HeldLock earlierHold = heldLock;
+            if (earlierHold == null || earlierHold.isOver() || earlierHold.mode() != lock.mode()) {
                 return request(lock);
             }
-            Reacquisition again = new Reacquisition(before, lock);
-            return new Pending<>(again.start(), again::cancel);
+            Reacquisition reacquisition = new Reacquisition(earlierHold, lock);
+            return new Pending<>(reacquisition.start(), reacquisition::cancel);
         });
     }
 
     /**
-     * Only begins the wait, and returns at once.
+     * Starts to acquire the lock, and returns without waiting for it.
      *
      * @deprecated the name looks as if it blocks; use {@link #acquireAsync(LockOptions)}
      */
@@ -180,7 +180,7 @@ public final class Handle {
     private Pending<HeldLock> request(LockOptions lock) {
         Operation put = fenced(LockApi.acquireLock(name())).operation();
         LockRequest request = DistributedLock.of(session).request(name(), lock, put);
-        return new Pending<>(request.held().onSuccess(lockHeld -> held = lockHeld), request.pending()::cancel);
+        return new Pending<>(request.held().onSuccess(lockHeld -> heldLock = lockHeld), request.pending()::cancel);
     }
 
     /** Acquires the lock if it is free. Fails with {@link io.lockservice.client.LockHeldException} if it is not. */
@@ -189,7 +189,7 @@ public final class Handle {
     }
 
     /**
-     * Only begins the call, and returns at once.
+     * Starts an attempt to acquire a free lock, and returns without waiting for the result.
      *
      * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(LockOptions)}
      */
@@ -198,22 +198,22 @@ public final class Handle {
         return tryAcquireAsync(lock);
     }
 
-    /** Releases the lock that was acquired through this handle. Fails with {@code not-held} if there is none. */
+    /** Releases the lock that was acquired through this handle. Fails with {@code not-heldLock} if there is none. */
     public Pending<Void> release() {
         return call(() -> {
-            HeldLock lock = held;
-            held = null;
+            HeldLock lock = heldLock;
+            heldLock = null;
             return lock == null ? Pending.failed(notHeld()) : new Pending<>(lock.release(), () -> {});
         });
     }
 
     /**
-     * The sequencer of the lock that is held through this handle, for others to check. Fails with {@code not-held} if there is
+     * The sequencer of the lock that is held through this handle, for others to check. Fails with {@code not-heldLock} if there is
      * none.
      */
     public Pending<String> getSequencer() {
         return call(() -> {
-            HeldLock lock = held;
+            HeldLock lock = heldLock;
             return lock == null || !lock.isHeld() ? Pending.failed(notHeld()) : Pending.of(lock.sequencer());
         });
     }
@@ -223,7 +223,7 @@ public final class Handle {
      * valid when the change is made. Reads are not affected. Null removes the condition.
      */
     public void setSequencer(@Nullable String sequencer) {
-        fence = sequencer;
+        fencingSequencer = sequencer;
     }
 
     /** Whether a sequencer that was received from another program is valid now. */
@@ -236,10 +236,10 @@ public final class Handle {
      * receives events, and its lock stays held.
      */
     public void poison() {
-        LockServiceException why =
+        LockServiceException cause =
                 new LockServiceException("handle-poisoned", "the handle of " + name + " was poisoned");
-        refuse(why);
-        loop.execute(() -> List.copyOf(underWay).forEach(call -> call.end(why)));
+        markUnusable(cause);
+        loop.execute(() -> List.copyOf(callsInProgress).forEach(call -> call.end(cause)));
     }
 
     /**
@@ -250,15 +250,16 @@ public final class Handle {
      * @return never fails: closing is retried until the cell answers or the session has ended
      */
     public Future<Void> close() {
-        refuse(new LockServiceException("handle-closed", "the handle of " + name + " was closed by this program"));
-        Future<Void> down = loop.call(this::closed);
-        session.client().closing().close("the handle of " + name, this::closed);
-        return down.otherwiseEmpty();
+        markUnusable(
+                new LockServiceException("handle-closed", "the handle of " + name + " was closed by this program"));
+        Future<Void> closeFuture = loop.call(this::closeOnLoop);
+        session.client().closing().close("the handle of " + name, this::closeOnLoop);
+        return closeFuture.otherwiseEmpty();
     }
 
     @Override
     public String toString() {
-        return "handle of " + name + (unusable == null ? "" : " (unusable)");
+        return "handle of " + name + (unusableReason == null ? "" : " (unusable)");
     }
 
     Set<EventType> eventTypes() {
@@ -269,10 +270,10 @@ public final class Handle {
         return options.listener();
     }
 
-    private Future<Void> closed() {
-        if (closing == null) {
+    private Future<Void> closeOnLoop() {
+        if (closeResult == null) {
             nodes.closing(this);
-            closing = session.client()
+            closeResult = session.client()
                     .retries()
                     .giveBack(
                             "the handle of " + name,
@@ -283,25 +284,25 @@ public final class Handle {
                     .andThen(ignored -> nodes.closed(this))
                     .otherwiseEmpty();
         }
-        return closing;
+        return closeResult;
     }
 
-    private synchronized void refuse(LockServiceException why) {
-        if (unusable == null) {
-            unusable = why;
+    private synchronized void markUnusable(LockServiceException cause) {
+        if (unusableReason == null) {
+            unusableReason = cause;
         }
     }
 
-    private <T> Pending<T> read(Seen.Part part, Function<Seen, T> form) {
-        Function<Seen, T> ofThis = seen -> form.apply(sameInstance(seen));
-        Seen copy = unusable == null && options.modes().contains(HandleMode.READ) ? copy(part) : null;
+    private <T> Pending<T> read(Seen.Part part, Function<Seen, T> converter) {
+        Function<Seen, T> checkedConverter = seen -> converter.apply(sameInstance(seen));
+        Seen copy = unusableReason == null && options.modes().contains(HandleMode.READ) ? cachedRead(part) : null;
         if (copy != null) {
-            return Nodes.formed(copy, ofThis);
+            return Nodes.convertCached(copy, checkedConverter);
         }
-        return call(() -> nodes.reads().read(name, part, id).map(ofThis));
+        return call(() -> nodes.reads().read(name, part, id).map(checkedConverter));
     }
 
-    private @Nullable Seen copy(Seen.Part part) {
+    private @Nullable Seen cachedRead(Seen.Part part) {
         return nodes.reads().copy(name.path(), part);
     }
 
@@ -335,7 +336,7 @@ public final class Handle {
     }
 
     private <T> ApiCall<T> fenced(ApiCall<T> write) {
-        return write.through(id).fencedBy(fence);
+        return write.through(id).fencedBy(fencingSequencer);
     }
 
     private LockServiceException notHeld() {
@@ -355,51 +356,52 @@ public final class Handle {
      * rest of the waiting time.
      */
     private final class Reacquisition {
-        private final HeldLock before;
+        private final HeldLock earlierHold;
         private final LockOptions lock;
         private final long startNanos = loop.nanoTime();
         private final Promise<HeldLock> promise = Promise.promise();
         private Loop.@Nullable Timer deadline;
         private @Nullable Pending<HeldLock> request;
 
-        Reacquisition(HeldLock before, LockOptions lock) {
-            this.before = before;
+        Reacquisition(HeldLock earlierHold, LockOptions lock) {
+            this.earlierHold = earlierHold;
             this.lock = lock;
         }
 
         Future<HeldLock> start() {
             Duration wait = lock.waitTime();
             if (wait != null && session.state() != Session.State.SAFE) {
-                deadline = loop.after(wait.toMillis(), this::timeIsOver);
+                deadline = loop.after(wait.toMillis(), this::onWaitTimeout);
             }
-            look();
+            checkEarlierHold();
             return promise.future();
         }
 
-        private void look() {
-            before.settled()
+        private void checkEarlierHold() {
+            earlierHold
+                    .settled()
                     .onComplete((isKept, failure) -> loop.execute(() -> {
                         if (promise.future().isComplete()) {
                             return;
                         }
                         if (failure instanceof NoLeaderException) {
-                            look();
+                            checkEarlierHold();
                         } else if (failure != null) {
                             end();
                             promise.fail(failure);
                         } else if (isKept) {
                             end();
-                            promise.complete(before);
+                            promise.complete(earlierHold);
                         } else {
                             end();
-                            Pending<HeldLock> begun = request(leftOfTheWait());
+                            Pending<HeldLock> begun = request(optionsWithRemainingWait());
                             request = begun;
                             begun.future().onComplete(promise);
                         }
                     }));
         }
 
-        private LockOptions leftOfTheWait() {
+        private LockOptions optionsWithRemainingWait() {
             Duration wait = lock.waitTime();
             if (wait == null) {
                 return lock;
@@ -408,7 +410,7 @@ public final class Handle {
             return lock.waitAtMost(left.isNegative() ? Duration.ZERO : left);
         }
 
-        private void timeIsOver() {
+        private void onWaitTimeout() {
             promise.tryFail(new LockHeldException(
                     "after " + lock.waitTime() + " it is still unknown whether this handle has the lock of " + name
                             + ": the session is in jeopardy",
@@ -443,16 +445,16 @@ public final class Handle {
         }
 
         Future<T> start() {
-            LockServiceException refusal = unusable;
+            LockServiceException refusal = unusableReason;
             if (refusal != null) {
                 return Future.failedFuture(refusal);
             }
-            underWay.add(this);
-            Pending<T> begun = begun();
+            callsInProgress.add(this);
+            Pending<T> begun = startWork();
             pending = begun;
             begun.future()
                     .onComplete((result, failure) -> loop.execute(() -> {
-                        underWay.remove(this);
+                        callsInProgress.remove(this);
                         if (failure == null) {
                             promise.tryComplete(result);
                         } else {
@@ -462,7 +464,7 @@ public final class Handle {
             return promise.future();
         }
 
-        private Pending<T> begun() {
+        private Pending<T> startWork() {
             try {
                 return work.get();
             } catch (LockServiceException e) {
@@ -470,9 +472,9 @@ public final class Handle {
             }
         }
 
-        void end(Throwable why) {
-            underWay.remove(this);
-            if (promise.tryFail(why) && pending != null) {
+        void end(Throwable cause) {
+            callsInProgress.remove(this);
+            if (promise.tryFail(cause) && pending != null) {
                 pending.cancel();
             }
         }

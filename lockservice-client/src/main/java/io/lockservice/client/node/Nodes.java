@@ -46,23 +46,23 @@ public final class Nodes {
     private final HandleEvents events = new HandleEvents();
     private final Map<String, Name> handles = new HashMap<>();
 
-    private Nodes(Session session, OwnWrites own) {
+    private Nodes(Session session, OwnWrites ownWrites) {
         this.session = session;
         this.loop = session.client().loop();
         this.cache = session.copies() == null ? null : new NodeCache(session, session.copies());
-        this.reads = new CachedReads(session, cache, own::isAbout);
+        this.reads = new CachedReads(session, cache, ownWrites::isAbout);
         if (cache != null) {
             ClientCaches.of(session.client()).opened(cache);
-            loop.execute(() -> own.cache(handles::get, this::drop));
+            loop.execute(() -> ownWrites.cache(handles::get, this::drop));
         }
-        session.addOwnListener(new Told());
+        session.addOwnListener(new SessionWatcher());
     }
 
     /** The files and directories for {@code session}; always the same object. */
     public static Nodes of(Session session) {
-        // A session with a cache has created this before its first call.
-        OwnWrites own = session.recipe(OwnWrites.class, from -> new OwnWrites(from.cell()));
-        return session.recipe(Nodes.class, from -> new Nodes(from, own));
+        // If the session has a cache, its OwnWrites already exists and has seen every call of the session.
+        OwnWrites ownWrites = session.recipe(OwnWrites.class, from -> new OwnWrites(from.cell()));
+        return session.recipe(Nodes.class, from -> new Nodes(from, ownWrites));
     }
 
     /**
@@ -72,7 +72,7 @@ public final class Nodes {
      *     options. If the call is cancelled or gets no answer, but the cell opens the handle, it is closed again
      */
     public Pending<Handle> open(String name, OpenOptions options) {
-        return named(name, node -> {
+        return withParsedName(name, node -> {
             Opening opening = new Opening(node, options);
             return new Pending<>(loop.call(opening::start), () -> loop.execute(opening::cancel));
         });
@@ -159,19 +159,19 @@ public final class Nodes {
         return reads;
     }
 
-    /** The handle is being closed, and receives no more events. */
+    /** Stops the events of a handle that is being closed. */
     void closing(Handle handle) {
         events.closed(handle);
     }
 
-    /** The handle no longer exists in the cell. */
+    /** Forgets a handle that the cell has closed. */
     void closed(Handle handle) {
         handles.remove(handle.id());
     }
 
     static Contents contents(Seen seen) {
         if (!(seen instanceof Seen.Node node)) {
-            throw refused(seen);
+            throw exceptionFor(seen);
         }
         if (node.content() == null) {
             throw new LockServiceException(
@@ -185,44 +185,44 @@ public final class Nodes {
         if (seen instanceof Seen.Node node) {
             return node.stat();
         }
-        throw refused(seen);
+        throw exceptionFor(seen);
     }
 
     static Directory directory(Seen seen) {
         if (seen instanceof Seen.Listing listing) {
             return listing.directory();
         }
-        throw refused(seen);
+        throw exceptionFor(seen);
     }
 
-    private static LockServiceException refused(Seen seen) {
+    private static LockServiceException exceptionFor(Seen seen) {
         return seen instanceof Seen.Absent absent
                 ? new LockServiceException(
                         absent.problem().code(), absent.problem().detail())
                 : new LockServiceException("bad-answer", "the cell's answer does not fit the request");
     }
 
-    private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> form) {
+    private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> converter) {
         // Look up the name as it is first. If it contains the cell's real name, it need not be parsed.
         Seen known = reads.copy(name, part);
         if (known != null) {
-            return formed(known, form);
+            return convertCached(known, converter);
         }
-        return named(name, node -> {
+        return withParsedName(name, node -> {
             Seen copy = reads.copy(node.path(), part);
-            return copy == null ? reads.read(node, part, null).map(form) : formed(copy, form);
+            return copy == null ? reads.read(node, part, null).map(converter) : convertCached(copy, converter);
         });
     }
 
-    static <T> Pending<T> formed(Seen copy, Function<Seen, T> form) {
+    static <T> Pending<T> convertCached(Seen copy, Function<Seen, T> converter) {
         try {
-            return Pending.of(form.apply(copy));
+            return Pending.of(converter.apply(copy));
         } catch (LockServiceException e) {
             return Pending.failed(e);
         }
     }
 
-    private <T> Pending<T> named(String text, Function<Name, Pending<T>> work) {
+    private <T> Pending<T> withParsedName(String text, Function<Name, Pending<T>> work) {
         try {
             return work.apply(Name.parse(text, session.cell()));
         } catch (ProblemException e) {
@@ -233,7 +233,7 @@ public final class Nodes {
     }
 
     private <T> Pending<T> write(String name, Function<String, ApiCall<T>> call) {
-        return named(name, node -> session.call(call.apply(node.path())));
+        return withParsedName(name, node -> session.call(call.apply(node.path())));
     }
 
     private void drop(WriteScope scope) {
@@ -272,14 +272,16 @@ public final class Nodes {
                         events.notOpened();
                         promise.tryFail(failure);
                         if (failure instanceof OutcomeUnknownException unknown) {
-                            session.client().retries().giveBack("a handle of " + name, () -> findOut(open, unknown));
+                            session.client()
+                                    .retries()
+                                    .giveBack("a handle of " + name, () -> closeIfOpened(open, unknown));
                         }
                     }));
             return promise.future();
         }
 
-        /** The cell may have opened a handle that the program will never get. Only its id can close it. */
-        private Future<?> findOut(ApiCall<NodeApi.OpenedHandle> open, OutcomeUnknownException unknown) {
+        /** Repeats an open whose outcome is unknown, to learn the handle's id and close it. The program will never get that handle. */
+        private Future<?> closeIfOpened(ApiCall<NodeApi.OpenedHandle> open, OutcomeUnknownException unknown) {
             if (loop.elapsedNanos() - startNanos >= Operation.REPEATABLE.toNanos()) {
                 return Future.succeededFuture();
             }
@@ -311,7 +313,7 @@ public final class Nodes {
         }
     }
 
-    private final class Told implements SessionListener {
+    private final class SessionWatcher implements SessionListener {
         @Override
         public void jeopardy(Session from) {
             dropAll();

@@ -6,6 +6,7 @@ import io.lockservice.api.NodeKind;
 import io.lockservice.client.SessionListener.Event;
 import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.protocol.Checked;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -51,7 +52,7 @@ public record OpenOptions(
             return new Creation(false, NodeKind.DIRECTORY, false, Content.EMPTY);
         }
 
-        /** Opening fails if the node exists already. */
+        /** Returns a copy with which opening fails if the node already exists. */
         public Creation mustBeNew() {
             return new Creation(true, kind, ephemeral, content);
         }
@@ -64,9 +65,7 @@ public record OpenOptions(
         if (modes.isEmpty()) {
             throw new IllegalArgumentException("name at least one mode to open a node");
         }
-        if (lockDelayMs < 0 || lockDelayMs > 60_000) {
-            throw new IllegalArgumentException("lockDelayMs must be 0 to 60,000, not " + lockDelayMs);
-        }
+        Checked.lockDelayMs(lockDelayMs);
     }
 
     /** Opens an existing node in these modes. */
@@ -89,7 +88,7 @@ public record OpenOptions(
         return new OpenOptions(modes, types, value, create, lockDelayMs);
     }
 
-    /** With a lock-delay, in milliseconds. */
+    /** Returns a copy with a lock-delay, in milliseconds. */
     public OpenOptions withLockDelayMs(long value) {
         return new OpenOptions(modes, events, listener, create, value);
     }

@@ -1,5 +1,5 @@
 /**
- * Files and directories: handles, reads and writes, and a cache that is never stale.
+ * The client's access to files and directories: handles, reads and writes, and a cache that is never stale.
  *
  * <p>What uses files for coordination belongs in {@code client.coordination}.
  */

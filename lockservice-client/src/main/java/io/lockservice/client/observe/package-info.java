@@ -1,8 +1,7 @@
 /**
- * Calls code of users: observers of what a client does, for metrics and tracing, and the listeners of all other packages.
+ * Calls the program's listeners, and the observers that follow a client for metrics and tracing.
  *
- * <p>Each call of a listener goes through this package, which logs exceptions. The observer for Micrometer is in {@code
- * client.metrics}.
+ * <p>Each call of a listener goes through this package, which logs exceptions. The observer for Micrometer is in {@code client.metrics}.
  */
 @NullMarked
 package io.lockservice.client.observe;

@@ -39,7 +39,14 @@ public final class Checked {
         }
     }
 
-    /** The same check, which also lets the root of any cell pass. Only the cell can tell whether that is its own. */
+    /** Throws an {@link IllegalArgumentException} unless the cell accepts a lock-delay of this length. */
+    public static void lockDelayMs(long value) {
+        if (value < 0 || value > 60_000) {
+            throw new IllegalArgumentException("lockDelayMs must be 0 to 60,000, not " + value);
+        }
+    }
+
+    /** Same as {@link #nodeName}, but also lets the root of any cell pass. Only the cell can tell whether that is its own. */
     public static void nodeOrRoot(String what, String name) {
         nodeName(what, name.replaceFirst("^/ls/[^/]+$", "/ls/local"));
     }

@@ -16,11 +16,11 @@ public record Health(Status status, String reason) {
 
     /** The status of an instance. */
     public enum Status {
-        /** It should get traffic. */
+        /** The instance should get traffic. */
         UP,
-        /** It does not work, or not yet. */
+        /** The instance does not work, or is not ready yet. */
         DOWN,
-        /** It was taken out of service on purpose. */
+        /** The instance was taken out of service on purpose. */
         DRAINING;
 
         /** Returns the name in the HTTP API, such as {@code up}. */
@@ -29,17 +29,17 @@ public record Health(Status status, String reason) {
         }
     }
 
-    /** Makes the reason acceptable to the cell, because an instance whose report is refused would stay up. */
+    /** Shortens the reason and replaces invalid characters. The cell would otherwise refuse the report, and the instance would stay up. */
     public Health {
-        reason = status == Status.UP ? "" : acceptable(reason);
+        reason = status == Status.UP ? "" : sanitize(reason);
     }
 
-    /** The instance does not work, or not yet. */
+    /** Returns the health of an instance that does not work, or not yet. */
     public static Health down(String reason) {
         return new Health(Status.DOWN, reason);
     }
 
-    /** The instance still works, but should get no new requests. */
+    /** Returns the health of an instance that still works, but should get no new requests. */
     public static Health draining(String reason) {
         return new Health(Status.DRAINING, reason);
     }
@@ -49,7 +49,7 @@ public record Health(Status status, String reason) {
         return status == Status.UP;
     }
 
-    private static String acceptable(String reason) {
+    private static String sanitize(String reason) {
         StringBuilder text = new StringBuilder();
         reason.codePoints()
                 .limit(MAX_REASON_CHARS)

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  */
 public final class NameRegistry implements AutoCloseable {
     private static final int DEFAULT_MAX_SERVICES = 256;
-    private static final long CHECK_MS = 10_000;
+    private static final long CHECK_INTERVAL_MS = 10_000;
     private static final int MAX_BATCH_CHARS = 2_000;
 
     private final LockServiceClient client;
@@ -51,12 +51,12 @@ public final class NameRegistry implements AutoCloseable {
     private final int maxServices;
     private final SessionKeeper sessions;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
-    private final Map<String, Future<Service>> pending = new LinkedHashMap<>();
+    private final Map<String, Future<Service>> pendingResolutions = new LinkedHashMap<>();
     private final Map<String, Registration> registrations = new LinkedHashMap<>();
-    private final Map<String, Registration> leaving = new LinkedHashMap<>();
+    private final Map<String, Registration> endingRegistrations = new LinkedHashMap<>();
 
     /** The services in which this registry has instances, as of the latest check. */
-    private final Map<String, ServiceCache> checked = new HashMap<>();
+    private final Map<String, ServiceCache> checkedServices = new HashMap<>();
 
     private final Supplier<Future<Void>> closer = this::shutdown;
     private boolean isChecking;
@@ -72,7 +72,7 @@ public final class NameRegistry implements AutoCloseable {
         this.sessions = new SessionKeeper(client, options, new SessionListener() {
             @Override
             public void expired(Session ended, SessionExpiredException reason) {
-                registrations().forEach(each -> each.over(ended, reason));
+                registrations().forEach(each -> each.onSessionEnded(ended, reason));
             }
         });
         client.addCloser(closer);
@@ -122,7 +122,7 @@ public final class NameRegistry implements AutoCloseable {
         InstanceJson.check(id);
         Registration registration = new Registration(this, client, sessions, new Entry(service, id), instance, health);
         synchronized (registrations) {
-            registration.follow(leaving.get(registration.key()));
+            registration.follow(endingRegistrations.get(registration.key()));
             if (closed || registrations.putIfAbsent(registration.key(), registration) != null) {
                 throw new IllegalStateException(
                         closed ? "this registry is closed" : service + "/" + id + " is registered here already");
@@ -156,12 +156,12 @@ public final class NameRegistry implements AutoCloseable {
         List<String> wanted = names.stream().distinct().toList();
         return loop.call(() -> {
             List<String> unknown = wanted.stream()
-                    .filter(name -> !services.containsKey(name) && !pending.containsKey(name))
+                    .filter(name -> !services.containsKey(name) && !pendingResolutions.containsKey(name))
                     .toList();
             if (closed) {
-                return Future.failedFuture(closedHere());
+                return Future.failedFuture(closedException());
             }
-            if (services.size() + pending.size() + unknown.size() > maxServices) {
+            if (services.size() + pendingResolutions.size() + unknown.size() > maxServices) {
                 return Future.failedFuture(new LockServiceException(
                         "too-many-services",
                         "this registry can keep at most " + maxServices
@@ -171,11 +171,11 @@ public final class NameRegistry implements AutoCloseable {
             Map<String, Future<Service>> all = new LinkedHashMap<>();
             for (String name : wanted) {
                 Service known = services.get(name);
-                Future<Service> asked = pending.get(name);
+                Future<Service> asked = pendingResolutions.get(name);
                 if (known != null) {
                     all.put(name, Future.succeededFuture(known));
                 } else {
-                    all.put(name, asked != null ? asked : Future.failedFuture(closedHere()));
+                    all.put(name, asked != null ? asked : Future.failedFuture(closedException()));
                 }
             }
             return Future.join(List.copyOf(all.values())).map(done -> {
@@ -194,7 +194,7 @@ public final class NameRegistry implements AutoCloseable {
      */
     public Future<List<String>> names() {
         return loop.call(() -> closed
-                ? Future.failedFuture(closedHere())
+                ? Future.failedFuture(closedException())
                 : Pages.all(client::call, ServiceApi.listServices(""), ServiceApi.ServicePage::services)
                         .future()
                         .map(all -> all.stream().map(ServiceApi.Count::name).toList()));
@@ -214,9 +214,9 @@ public final class NameRegistry implements AutoCloseable {
         synchronized (registrations) {
             closed = true;
             all = new ArrayList<>(registrations.values());
-            all.addAll(leaving.values());
+            all.addAll(endingRegistrations.values());
             registrations.clear();
-            leaving.clear();
+            endingRegistrations.clear();
         }
         return loop.call(() -> {
             client.removeCloser(closer);
@@ -250,14 +250,14 @@ public final class NameRegistry implements AutoCloseable {
     void forget(Registration registration) {
         synchronized (registrations) {
             if (registrations.remove(registration.key(), registration)) {
-                leaving.put(registration.key(), registration);
+                endingRegistrations.put(registration.key(), registration);
             }
         }
     }
 
     void gone(Registration registration) {
         synchronized (registrations) {
-            leaving.remove(registration.key(), registration);
+            endingRegistrations.remove(registration.key(), registration);
         }
     }
 
@@ -269,8 +269,8 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Puts as many names into one request as a URL of reasonable length holds. A name with a comma needs its own request, since
-     * commas separate the names.
+     * Starts to resolve these services. Puts as many names into one request as a URL of reasonable length holds. A name with a comma needs
+     * its own request, since commas separate the names.
      */
     private void begin(List<String> names) {
         List<String> batch = new ArrayList<>();
@@ -278,7 +278,7 @@ public final class NameRegistry implements AutoCloseable {
         for (String name : names) {
             if (name.indexOf(',') >= 0) {
                 Service service = new Service(this, client, name);
-                await(name, service.begun());
+                trackResolution(name, service.start());
                 continue;
             }
             chars += PercentText.encode(name).length() + 1;
@@ -292,32 +292,32 @@ public final class NameRegistry implements AutoCloseable {
         begin(batch, names);
     }
 
-    private void begin(List<String> batch, List<String> of) {
-        if (batch.size() == 1 && of.size() == 1) {
+    private void begin(List<String> batch, List<String> allNames) {
+        if (batch.size() == 1 && allNames.size() == 1) {
             String name = batch.get(0);
-            await(name, new Service(this, client, name).begun());
+            trackResolution(name, new Service(this, client, name).start());
         } else if (!batch.isEmpty()) {
-            ask(batch);
+            resolveBatch(batch);
         }
     }
 
-    private void ask(List<String> batch) {
+    private void resolveBatch(List<String> batch) {
         long sentNanos = loop.elapsedNanos();
         Future<Raw<ServiceApi.Several>> answer =
                 client.call(ServiceApi.getServices(batch).raw()).future();
         for (String name : batch) {
-            await(name, answer.transform(read -> {
+            trackResolution(name, answer.transform(read -> {
                 if (read.failed()) {
                     // One service that is too large must not fail the others.
                     return Problems.isCode(read.cause(), ProblemCode.CONTENT_TOO_LARGE)
-                            ? loop.call(() -> new Service(this, client, name).begun())
+                            ? loop.call(() -> new Service(this, client, name).start())
                             : Future.failedFuture(read.cause());
                 }
                 ServiceApi.Several all = read.result().value();
                 List<ServiceApi.Instance> instances = all.services().get(name);
                 if (instances == null) {
                     // The cell strips the spaces around each name of a list.
-                    return loop.call(() -> new Service(this, client, name).begun());
+                    return loop.call(() -> new Service(this, client, name).start());
                 }
                 Service service = new Service(this, client, name);
                 service.begin(read.result().response(), instances, all.revision(), sentNanos);
@@ -326,20 +326,20 @@ public final class NameRegistry implements AutoCloseable {
         }
     }
 
-    private void await(String name, Future<Service> answer) {
-        Future<Service> one = answer.map(service -> {
+    private void trackResolution(String name, Future<Service> answer) {
+        Future<Service> resolution = answer.map(service -> {
             if (closed) {
                 service.close();
-                throw closedHere();
+                throw closedException();
             }
             services.put(name, service);
             return service;
         });
-        pending.put(name, one);
-        one.onComplete((service, failure) -> loop.execute(() -> pending.remove(name, one)));
+        pendingResolutions.put(name, resolution);
+        resolution.onComplete((service, failure) -> loop.execute(() -> pendingResolutions.remove(name, resolution)));
     }
 
-    private static CancellationException closedHere() {
+    private static CancellationException closedException() {
         return new CancellationException("this registry, or its client, is closed");
     }
 
@@ -352,11 +352,11 @@ public final class NameRegistry implements AutoCloseable {
             return;
         }
         isChecking = true;
-        loop.after(CHECK_MS, () -> {
+        loop.after(CHECK_INTERVAL_MS, () -> {
             List<Registration> all = registrations();
             Set<String> names = new LinkedHashSet<>();
             all.forEach(each -> names.add(each.service()));
-            checked.keySet().retainAll(names);
+            checkedServices.keySet().retainAll(names);
             List<Future<Void>> checks = names.stream().map(this::check).toList();
             Future.join(checks)
                     .onComplete((done, failure) -> loop.execute(() -> {
@@ -372,11 +372,11 @@ public final class NameRegistry implements AutoCloseable {
         Map<Registration, Long> asked = new LinkedHashMap<>();
         registrations().stream()
                 .filter(each -> each.service().equals(service))
-                .forEach(each -> asked.put(each, each.turn()));
-        // With any status, because an instance that is down or drained has not been deleted.
-        ServiceCache copy = checked.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
+                .forEach(each -> asked.put(each, each.changeCount()));
+        // Read instances of any status, because one that is down or drained has not been deleted.
+        ServiceCache copy = checkedServices.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
         return copy.update(0).map(change -> {
-            asked.forEach((each, turn) -> each.compare(turn, copy.instance(each.id())));
+            asked.forEach((each, changeCount) -> each.compare(changeCount, copy.instance(each.id())));
             return null;
         });
     }

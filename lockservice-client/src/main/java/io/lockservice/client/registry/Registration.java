@@ -30,16 +30,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that this program keeps registered. It is registered again if the session expires or the entry is deleted, and
- * updated after {@link #update} and {@link #report}. Thread-safe. Futures complete as {@link LockServiceClient} describes.
+ * An instance that this program keeps registered. It is registered again if the session expires or the entry is deleted, and updated after
+ * {@link #update} and {@link #report}. Thread-safe. Futures complete as {@link LockServiceClient} describes.
  *
- * <p>Only one request is in flight at a time. If its outcome is unknown, it is settled before the next one, so that a delayed
- * old request cannot overwrite a newer one.
+ * <p>Only one request is in flight at a time. If its outcome is unknown, it is settled before the next one, so that a delayed old request
+ * cannot overwrite a newer one.
  *
- * <p>The registry notices within 10 s that the entry was deleted, or taken by a program with the same client name. In the latter case
- * it waits until that entry is gone. If another client has the entry, or the instance is invalid, it retries with pauses of up to
- * 5 s. If a full cell refuses an update, it sends the status alone, unless that would make a moved instance up at its old address.
- * The future still waits for the update.
+ * <p>The registry notices within 10 s that the entry was deleted, or taken by a program with the same client name. In the latter case it
+ * waits until that entry is gone. If another client has the entry, or the instance is invalid, it retries with pauses of up to 5 s. If a
+ * full cell refuses an update, it sends the status alone, unless that would mark a moved instance as up at its old address. The future
+ * still waits for the update.
  *
  * <table>
  * <caption>States of a registration</caption>
@@ -76,40 +76,40 @@ public final class Registration {
     private final Loop loop;
     private final SessionKeeper sessions;
     private final NameRegistry.Entry entry;
-    private final Backoff pauses;
+    private final Backoff backoff;
     private final Listeners<RegistrationListener> listeners = new Listeners<>("a listener of a registration");
-    private final List<Promise<Void>> awaited = new ArrayList<>();
-    private final Promise<Void> gone = Promise.promise();
+    private final List<Promise<Void>> waitingCallers = new ArrayList<>();
+    private final Promise<Void> entryRemoved = Promise.promise();
 
-    /** What {@link #deregister} returns. Unlike {@link #gone}, it may fail while the client goes on trying. */
-    private final Promise<Void> left = Promise.promise();
+    /** What {@link #deregister} returns. Unlike {@link #markGone}, it may fail while the client goes on trying. */
+    private final Promise<Void> deregisterResult = Promise.promise();
 
-    private Content wanted;
-    private volatile @Nullable Known known;
+    private Content wantedContent;
+    private volatile @Nullable StoredEntry storedEntry;
 
-    /** The status that a missing entry stands for in a cell without statuses. */
-    private @Nullable Content withdrawn;
+    /** The content for which the entry was deleted, because the cell is too old to store a status other than up; otherwise null. */
+    private @Nullable Content withdrawnContent;
 
     /** Whether the cell has refused a description, for a quota for example, and has stored no new one since. */
     private boolean isUpdateRefused;
 
-    private @Nullable Attempt unsettled;
+    private @Nullable Attempt unsettledAttempt;
     private Loop.@Nullable Timer timer;
     private State state = State.NEW;
-    private Future<Void> free = Future.succeededFuture();
+    private Future<Void> predecessorRemoved = Future.succeededFuture();
     private @Nullable LockServiceException lastRefusal;
     private int failures;
-    private long turn;
+    private long changeCount;
 
-    /** What an entry says. */
+    /** The content of a registry entry: the instance's address and description, and its health. */
     private record Content(Instance instance, Health health) {}
 
     /** What the cell has stored for this registration. */
-    private record Known(Session session, Content content) {}
+    private record StoredEntry(Session session, Content content) {}
 
     /** A register request, kept so that it can be retried with the same idempotency key. */
     private record Attempt(Session session, Content content, Operation operation) {
-        Attempt again(String key) {
+        Attempt withKey(String key) {
             return new Attempt(session, content, operation.idempotencyKey(key));
         }
     }
@@ -123,11 +123,11 @@ public final class Registration {
             Health health) {
         this.registry = registry;
         this.client = client;
-        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.sessions = sessions;
         this.entry = entry;
-        this.wanted = new Content(instance, health);
+        this.wantedContent = new Content(instance, health);
     }
 
     /** Returns the name of the service. */
@@ -145,8 +145,8 @@ public final class Registration {
      * program's clock, without a request. Thread-safe.
      */
     public boolean isRegistered() {
-        Known now = known;
-        return now != null && now.session().state() == Session.State.SAFE;
+        StoredEntry current = storedEntry;
+        return current != null && current.session().state() == Session.State.SAFE;
     }
 
     /**
@@ -155,15 +155,17 @@ public final class Registration {
      */
     public Future<Void> registered() {
         return loop.call(() -> {
-            Known now = known;
+            StoredEntry current = storedEntry;
             if (!isWanted()) {
-                return Future.failedFuture(given());
+                return Future.failedFuture(cancelledException());
             }
-            if (wanted.equals(now == null ? withdrawn : now.content()) && state == State.IDLE && unsettled == null) {
+            if (wantedContent.equals(current == null ? withdrawnContent : current.content())
+                    && state == State.IDLE
+                    && unsettledAttempt == null) {
                 return Future.succeededFuture();
             }
             Promise<Void> promise = Promise.promise();
-            awaited.add(promise);
+            waitingCallers.add(promise);
             return promise.future();
         });
     }
@@ -183,12 +185,12 @@ public final class Registration {
         return change(before -> new Content(before.instance(), health));
     }
 
-    private Future<Void> change(UnaryOperator<Content> how) {
+    private Future<Void> change(UnaryOperator<Content> action) {
         loop.execute(() -> {
-            wanted = how.apply(wanted);
+            wantedContent = action.apply(wantedContent);
             lastRefusal = null;
-            turn++;
-            hurry();
+            changeCount++;
+            sendIfIdle();
         });
         return registered();
     }
@@ -210,18 +212,20 @@ public final class Registration {
                     advance();
                 }
             }
-            return left.future();
+            return deregisterResult.future();
         });
     }
 
-    /** Adds a listener. It is told first if the instance is registered now, or if the cell has refused it. */
+    /**
+     * Adds a listener. The listener is called at once if the instance is already registered, or if the cell has refused the registration.
+     */
     public void addListener(RegistrationListener listener) {
         loop.execute(() -> {
             LockServiceException refusal = lastRefusal;
             if (!listeners.addIfAbsent(listener)) {
                 return;
             }
-            if (known != null) {
+            if (storedEntry != null) {
                 listeners.tell(listener, each -> each.registered(this));
             }
             if (refusal != null) {
@@ -249,89 +253,93 @@ public final class Registration {
      * remove the new entry.
      */
     void follow(@Nullable Registration before) {
-        free = before == null ? Future.succeededFuture() : before.gone.future();
+        predecessorRemoved = before == null ? Future.succeededFuture() : before.entryRemoved.future();
     }
 
     void begin() {
-        free.onComplete(ignored -> loop.execute(this::next));
+        predecessorRemoved.onComplete(ignored -> loop.execute(this::advanceUnlessGone));
     }
 
     /** Ends this registration together with the registry. Closing the registry's session deletes the entry. */
     void stop(Future<Void> sessionClosed) {
         state = State.GONE;
-        known = null;
+        storedEntry = null;
         cancelTimer();
         giveUpWaiting();
-        gone.tryComplete();
-        sessionClosed.onComplete(left::tryComplete, left::tryFail);
+        entryRemoved.tryComplete();
+        sessionClosed.onComplete(deregisterResult::tryComplete, deregisterResult::tryFail);
     }
 
     /** Counts changes of this registration. {@link #compare} ignores a response to a query sent before the latest change. */
-    long turn() {
-        return turn;
+    long changeCount() {
+        return changeCount;
     }
 
-    void over(Session ended, SessionExpiredException reason) {
-        Known now = known;
-        if (now != null && now.session() == ended) {
+    void onSessionEnded(Session ended, SessionExpiredException reason) {
+        StoredEntry current = storedEntry;
+        if (current != null && current.session() == ended) {
             lose(reason);
-            hurry();
+            sendIfIdle();
         }
     }
 
     /**
-     * Compares this registration with its entry in the cell, if there is one. {@code asked} is the value of {@link #turn} when
+     * Compares this registration with its entry in the cell, if there is one. {@code changeCountAtQuery} is the value of {@link #changeCount} when
      * the query was sent.
      */
-    void compare(long asked, @Nullable ServiceInstance there) {
-        if (asked != turn || (state != State.IDLE && state != State.TAKEN)) {
+    void compare(long changeCountAtQuery, @Nullable ServiceInstance entryInCell) {
+        if (changeCountAtQuery != changeCount || (state != State.IDLE && state != State.TAKEN)) {
             return;
         }
-        Known now = known;
-        if (state == State.TAKEN && there == null) {
+        StoredEntry current = storedEntry;
+        if (state == State.TAKEN && entryInCell == null) {
             state = State.IDLE;
-            hurry();
-        } else if (now != null && there == null) {
+            sendIfIdle();
+        } else if (current != null && entryInCell == null) {
             lose(new LockServiceException("registration-lost", entry + " was deleted by someone else"));
-            hurry();
-        } else if (now != null
-                && there != null
-                && !there.session().equals(now.session().id())) {
-            // Most likely a second program with the same client name. Taking the entry back would never end.
+            sendIfIdle();
+        } else if (current != null
+                && entryInCell != null
+                && !entryInCell.session().equals(current.session().id())) {
+            // Most likely a second program has the same client name. Leave the entry to it, or the two would take it
+            // from each other forever.
             state = State.TAKEN;
             cancelTimer();
             lose(new InstanceTakenException(
-                    entry + " was taken over by session " + there.session()
+                    entry + " was taken over by session " + entryInCell.session()
                             + " with the same client name; it is registered again when that session has ended",
-                    there.session()));
-        } else if (now != null && there != null && differs(there, now.content())) {
-            hurry();
-        } else if (withdrawn != null) {
-            // The cell may have been upgraded since.
-            hurry();
+                    entryInCell.session()));
+        } else if (current != null && entryInCell != null && differs(entryInCell, current.content())) {
+            sendIfIdle();
+        } else if (withdrawnContent != null) {
+            // Try to register again, because the cell may have been upgraded and now store statuses.
+            sendIfIdle();
         }
     }
 
-    /** An operator's drain hides the status that this program has reported. */
-    private static boolean differs(ServiceInstance there, Content stored) {
-        return !there.instance().equals(stored.instance())
-                || (there.health().status() != Health.Status.DRAINING
-                        && !there.health().equals(stored.health()));
+    /**
+     * Whether the entry in the cell differs from what this program has stored. A draining status is ignored, because an operator's drain
+     * hides the reported status.
+     */
+    private static boolean differs(ServiceInstance entryInCell, Content stored) {
+        return !entryInCell.instance().equals(stored.instance())
+                || (entryInCell.health().status() != Health.Status.DRAINING
+                        && !entryInCell.health().equals(stored.health()));
     }
 
     private boolean isWanted() {
         return state != State.SETTLING && state != State.LEAVING && state != State.GONE;
     }
 
-    /** Registers now, unless something else comes first. */
-    private void hurry() {
+    /** Sends the registration now if it is idle. Does nothing in any other state. */
+    private void sendIfIdle() {
         if (state == State.IDLE) {
             advance();
         }
     }
 
-    /** Takes the next step. Nothing is in flight. */
-    private void next() {
+    /** Continues with the next request, unless the registration has ended. No request may be in flight. */
+    private void advanceUnlessGone() {
         if (state != State.GONE) {
             advance();
         }
@@ -339,22 +347,22 @@ public final class Registration {
 
     private void advance() {
         cancelTimer();
-        Attempt open = unsettled;
+        Attempt open = unsettledAttempt;
         if (open != null && open.session().state() != Session.State.EXPIRED) {
-            sending();
+            markSending();
             send(open);
             return;
         }
         // A request of a session that has ended can no longer take effect.
-        unsettled = null;
+        unsettledAttempt = null;
         if (state == State.SETTLING) {
             leave();
             return;
         }
-        sending();
+        markSending();
         sessions.current().onComplete((session, failure) -> {
             if (state != State.SENDING) {
-                next();
+                advanceUnlessGone();
             } else if (failure != null) {
                 failed(failure);
             } else {
@@ -366,23 +374,23 @@ public final class Registration {
     }
 
     /**
-     * Even a full cell stores a change of only the status, so that does not wait behind a refused update. But an instance that has
-     * moved must not become up at its old address.
+     * Returns the content to send next. After a refused update, a new status is sent with the old description, because even a full cell
+     * accepts that. The exception is an instance that has moved, which must not become up at its old address.
      */
     private Content toSend() {
-        Known now = known;
-        if (now == null
+        StoredEntry current = storedEntry;
+        if (current == null
                 || !isUpdateRefused
-                || wanted.health().equals(now.content().health())) {
-            return wanted;
+                || wantedContent.health().equals(current.content().health())) {
+            return wantedContent;
         }
-        Instance stored = now.content().instance();
-        boolean hasMoved = !stored.hostAndPort().equals(wanted.instance().hostAndPort());
-        return hasMoved && wanted.health().isUp() ? wanted : new Content(stored, wanted.health());
+        Instance stored = current.content().instance();
+        boolean hasMoved = !stored.hostAndPort().equals(wantedContent.instance().hostAndPort());
+        return hasMoved && wantedContent.health().isUp() ? wantedContent : new Content(stored, wantedContent.health());
     }
 
-    private void sending() {
-        turn++;
+    private void markSending() {
+        changeCount++;
         state = state == State.SETTLING ? state : State.SENDING;
     }
 
@@ -394,76 +402,76 @@ public final class Registration {
                         withdraw(attempt.content());
                         return;
                     }
-                    withdrawn = null;
+                    withdrawnContent = null;
                     if (failure instanceof OutcomeUnknownException unknown) {
-                        unsettled = attempt.again(unknown.idempotencyKey());
+                        unsettledAttempt = attempt.withKey(unknown.idempotencyKey());
                     } else if (failure == null || Finality.of(failure).settles()) {
-                        unsettled = null;
+                        unsettledAttempt = null;
                     }
                     if (failure != null) {
                         isUpdateRefused |= Finality.of(failure) != Finality.UNANSWERED;
                         failed(failure);
                     } else {
-                        done(attempt);
+                        onStored(attempt);
                     }
                 }));
     }
 
     /** Deletes the entry, because the cell cannot store that the instance is not up. */
     private void withdraw(Content content) {
-        // Such a cell has refused all earlier attempts of the request too.
-        unsettled = null;
-        Known was = known;
-        known = null;
+        // No outcome is open, because a cell without statuses has refused all earlier attempts too.
+        unsettledAttempt = null;
+        StoredEntry previous = storedEntry;
+        storedEntry = null;
         Future<Void> deleted =
-                was == null ? Future.succeededFuture() : delete(was).done();
+                previous == null ? Future.succeededFuture() : delete(previous).done();
         deleted.onSuccess(ignored -> {
             failures = 0;
-            turn++;
+            changeCount++;
             lastRefusal = null;
-            withdrawn = content;
-            reached(content);
+            withdrawnContent = content;
+            finishOrContinue(content);
         });
     }
 
-    private void done(Attempt attempt) {
+    private void onStored(Attempt attempt) {
         failures = 0;
-        turn++;
+        changeCount++;
         lastRefusal = null;
         if (state == State.GONE || attempt.session().state() == Session.State.EXPIRED) {
-            next();
+            advanceUnlessGone();
             return;
         }
-        Known before = known;
-        known = new Known(attempt.session(), attempt.content());
+        StoredEntry before = storedEntry;
+        storedEntry = new StoredEntry(attempt.session(), attempt.content());
         Instance stored = attempt.content().instance();
-        if (before == null || !stored.equals(before.content().instance()) || stored.equals(wanted.instance())) {
+        if (before == null || !stored.equals(before.content().instance()) || stored.equals(wantedContent.instance())) {
             isUpdateRefused = false;
         }
         if (before == null) {
             listeners.tellAll(listener -> listener.registered(this));
         }
-        reached(attempt.content());
+        finishOrContinue(attempt.content());
     }
 
-    private void reached(Content content) {
-        if (state == State.SENDING && content.equals(wanted)) {
+    private void finishOrContinue(Content content) {
+        if (state == State.SENDING && content.equals(wantedContent)) {
             state = State.IDLE;
-            answer(Promise::tryComplete);
+            completeCallers(Promise::tryComplete);
         } else {
-            next();
+            advanceUnlessGone();
         }
     }
 
     /** Completes the futures that callers have. A handler may make another call, which adds its future to the emptied list. */
-    private void answer(Consumer<Promise<Void>> how) {
-        List<Promise<Void>> all = List.copyOf(awaited);
-        awaited.clear();
-        all.forEach(how);
+    private void completeCallers(Consumer<Promise<Void>> action) {
+        List<Promise<Void>> all = List.copyOf(waitingCallers);
+        waitingCallers.clear();
+        all.forEach(action);
     }
 
     private void failed(Throwable failure) {
-        turn++;
+        changeCount++;
         if (state == State.GONE) {
             return;
         }
@@ -474,11 +482,11 @@ public final class Registration {
                 && !(refusal instanceof SessionExpiredException)) {
             refused(refusal);
         }
-        if (state == State.SETTLING && unsettled == null) {
+        if (state == State.SETTLING && unsettledAttempt == null) {
             leave();
         } else if (state != State.GONE && !Problems.isCode(failure, Finality.CLIENT_CLOSED)) {
             state = state == State.SENDING ? State.IDLE : state;
-            timer = loop.after(pauses.delayMs(failures), this::advance);
+            timer = loop.after(backoff.delayMs(failures), this::advance);
         }
     }
 
@@ -487,36 +495,39 @@ public final class Registration {
         if (Problems.isCode(refusal, ProblemCode.NODE_EXISTS)) {
             reason = new InstanceTakenException(
                     refusal.detail(), Refusal.of(refusal).owner());
-            if (known != null) {
+            if (storedEntry != null) {
                 lose(reason);
             }
         }
         LockServiceException before = lastRefusal;
-        LockServiceException now = reason;
-        lastRefusal = now;
-        if (before == null || !Objects.equals(before.getMessage(), now.getMessage())) {
-            listeners.tellAll(listener -> listener.refused(this, now));
+        LockServiceException current = reason;
+        lastRefusal = current;
+        if (before == null || !Objects.equals(before.getMessage(), current.getMessage())) {
+            listeners.tellAll(listener -> listener.refused(this, current));
         }
     }
 
     private void leave() {
-        Known was = known;
-        known = null;
+        StoredEntry previous = storedEntry;
+        storedEntry = null;
         state = State.LEAVING;
-        if (was == null) {
-            gone();
+        if (previous == null) {
+            markGone();
             return;
         }
-        GivingBack deletion = delete(was);
-        deletion.unlessRefused().onFailure(left::tryFail);
-        deletion.done().onSuccess(ignored -> gone());
+        GivingBack deletion = delete(previous);
+        deletion.unlessRefused().onFailure(deregisterResult::tryFail);
+        deletion.done().onSuccess(ignored -> markGone());
     }
 
-    private GivingBack delete(Known stored) {
+    private GivingBack delete(StoredEntry stored) {
         return client.retries().giveBack("the instance " + entry, () -> deleteIfOwn(stored.session()));
     }
 
-    /** The version in the request protects an entry that was registered later. */
+    /**
+     * Deletes the entry if {@code session} still owns it. The deletion is conditional on the entry's version, which protects a later
+     * registration.
+     */
     private Future<?> deleteIfOwn(Session session) {
         if (session.state() == Session.State.EXPIRED) {
             // If the registry has closed the session, its end may still be in flight.
@@ -532,27 +543,27 @@ public final class Registration {
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null));
     }
 
-    private void gone() {
+    private void markGone() {
         state = State.GONE;
         listeners.clear();
         registry.gone(this);
-        gone.tryComplete();
-        left.tryComplete();
+        entryRemoved.tryComplete();
+        deregisterResult.tryComplete();
     }
 
     private void lose(LockServiceException reason) {
-        known = null;
-        turn++;
+        storedEntry = null;
+        changeCount++;
         if (isWanted()) {
             listeners.tellAll(listener -> listener.lost(this, reason));
         }
     }
 
     private void giveUpWaiting() {
-        answer(promise -> promise.tryFail(given()));
+        completeCallers(promise -> promise.tryFail(cancelledException()));
     }
 
-    private CancellationException given() {
+    private CancellationException cancelledException() {
         return new CancellationException(entry + " is wanted no longer");
     }
 

@@ -36,8 +36,8 @@ public final class Service implements AutoCloseable {
     private final Loop loop;
     private final String name;
     private final Listeners<ServiceListener> listeners = new Listeners<>("a listener of a service");
-    private final Backoff pauses;
-    private final ServiceCache copy;
+    private final Backoff backoff;
+    private final ServiceCache cache;
     private volatile List<ServiceInstance> instances = List.of();
     private volatile long confirmedNanos;
     private volatile boolean closed;
@@ -50,9 +50,9 @@ public final class Service implements AutoCloseable {
 
     private Service(Consumer<Service> onClose, LockServiceClient client, String name, boolean hasAnyStatus) {
         this.onClose = onClose;
-        this.copy = new ServiceCache(client, name, hasAnyStatus);
+        this.cache = new ServiceCache(client, name, hasAnyStatus);
         this.client = client;
-        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.name = name;
     }
@@ -63,7 +63,7 @@ public final class Service implements AutoCloseable {
      * @hidden
      */
     public static Future<Service> ofAnyStatus(LockServiceClient client, String name) {
-        return client.loop().call(() -> new Service(closed -> {}, client, name, true).begun());
+        return client.loop().call(() -> new Service(closed -> {}, client, name, true).start());
     }
 
     /** Returns the name of the service. */
@@ -136,7 +136,7 @@ public final class Service implements AutoCloseable {
         client.closing().close("the cache of " + name, () -> {
             listeners.clear();
             onClose.accept(this);
-            copy.close();
+            cache.close();
             return Future.succeededFuture();
         });
     }
@@ -152,19 +152,19 @@ public final class Service implements AutoCloseable {
     }
 
     /** Queries the cell once, then keeps polling. Call it on the event loop. */
-    Future<Service> begun() {
+    Future<Service> start() {
         long sentNanos = clockNanos();
-        return copy.update(0).map(change -> {
-            take(change, sentNanos);
+        return cache.update(0).map(change -> {
+            applyChange(change, sentNanos);
             poll();
             return this;
         });
     }
 
-    /** Stores the first result, which is the part {@code list} of {@code response}, and starts polling. */
-    void begin(Response response, List<ServiceApi.Instance> list, long at, long nanos) {
+    /** Stores the first instances of the service, which were read from {@code response}, and starts polling. */
+    void begin(Response response, List<ServiceApi.Instance> list, long revision, long nanos) {
         loop.execute(() -> {
-            take(copy.replace(response, list, at), nanos);
+            applyChange(cache.replace(response, list, revision), nanos);
             poll();
         });
     }
@@ -177,27 +177,27 @@ public final class Service implements AutoCloseable {
         if (closed) {
             return;
         }
-        long waitMs = copy.canWait() ? POLL_MS : 0;
+        long waitMs = cache.canWait() ? POLL_MS : 0;
         long sentNanos = clockNanos();
-        copy.update(waitMs).onComplete((change, failure) -> {
+        cache.update(waitMs).onComplete((change, failure) -> {
             if (closed) {
                 return;
             }
             if (failure != null) {
-                failed(failure);
+                onPollFailed(failure);
             } else {
-                answered(change, sentNanos, waitMs);
+                onPollAnswered(change, sentNanos, waitMs);
             }
         });
     }
 
-    private void answered(ServiceChange change, long sentNanos, long waitMs) {
+    private void onPollAnswered(ServiceChange change, long sentNanos, long waitMs) {
         failures = 0;
         lastFailure = null;
         // The cell responded at the end of its wait at the latest, even if a paused process reads the
         // response much later.
         long waitedNanos = Math.min(clockNanos() - sentNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
-        take(change, sentNanos + waitedNanos);
+        applyChange(change, sentNanos + waitedNanos);
         long gapMs = MIN_GAP_MS - TimeUnit.NANOSECONDS.toMillis(clockNanos() - sentNanos);
         if (gapMs > 0) {
             loop.after(gapMs, this::poll);
@@ -206,15 +206,15 @@ public final class Service implements AutoCloseable {
         }
     }
 
-    private void failed(Throwable failure) {
+    private void onPollFailed(Throwable failure) {
         failures++;
         lastFailure = failure;
         client.retries()
                 .report(LOG, "could not update " + name + ", last updated " + ageMs() + " ms ago", failure, failures);
-        loop.after(pauses.delayMs(failures), this::poll);
+        loop.after(backoff.delayMs(failures), this::poll);
     }
 
-    private void take(ServiceChange change, long nanos) {
+    private void applyChange(ServiceChange change, long nanos) {
         confirmedNanos = nanos;
         if (!change.isNothing()) {
             instances = change.instances();

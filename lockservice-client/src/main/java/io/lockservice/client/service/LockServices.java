@@ -4,7 +4,7 @@ import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 
-/** For programs that use both {@link LockService} and the full client. */
+/** Creates a {@link LockService} on top of a full client, for programs that use both APIs. */
 public final class LockServices {
     private LockServices() {}
 
@@ -12,7 +12,7 @@ public final class LockServices {
      * Returns a {@link LockService} that uses the connections of {@code client}. Closing the client closes the result, but not the other
      * way round.
      *
-     * @param sessions for the session of its locks. Registrations take only the lease, the grace period and the metadata
+     * @param sessions the options of the session that holds the locks. Registrations take only the lease, the grace period and the metadata
      */
     public static LockService over(LockServiceClient client, SessionOptions sessions) {
         return new BlockingService(client, sessions, false);

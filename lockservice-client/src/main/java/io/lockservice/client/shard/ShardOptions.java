@@ -26,22 +26,22 @@ public record ShardOptions(String id, int weight, ElectionOptions election) {
         return new ShardOptions(id, 1, ElectionOptions.named(id));
     }
 
-    /** With another weight. A member with weight 2 gets twice as many shards as one with weight 1. */
+    /** Returns a copy with another weight. A member with weight 2 gets twice as many shards as one with weight 1. */
     public ShardOptions withWeight(int value) {
         return new ShardOptions(id, value, election);
     }
 
-    /** With other session options. The lease is how long the shards of a dead member have no owner. */
+    /** Returns a copy with other session options. The lease is how long the shards of a dead member have no owner. */
     public ShardOptions withSession(SessionOptions value) {
         return new ShardOptions(id, weight, election.withSession(value));
     }
 
-    /** With a note for those who ask for the owner of a shard, such as this program's address. */
+    /** Returns a copy with a note for those who ask for the owner of a shard, such as this program's address. */
     public ShardOptions withNote(String value) {
         return new ShardOptions(id, weight, election.withNote(value));
     }
 
-    /** With another {@linkplain ElectionOptions#stopMarginMs stop margin}, in milliseconds. */
+    /** Returns a copy with another {@linkplain ElectionOptions#stopMarginMs stop margin}, in milliseconds. */
     public ShardOptions withStopMarginMs(long value) {
         return new ShardOptions(id, weight, election.withStopMarginMs(value));
     }

@@ -18,8 +18,8 @@ public interface ShardOwner {
     void acquired(int shard, Leadership leadership) throws Exception;
 
     /**
-     * Stop working on the shard now. Unless the shard's lock is already lost, the next owner waits until this method has
-     * returned, but at most for what was left of the lease when the ownership ended. Called once for each call of
+     * Called when this program must stop working on the shard. Unless the shard's lock is already lost, the next owner waits until this
+     * method has returned, but at most for what was left of the lease when the ownership ended. Called once for each call of
      * {@link #acquired}, after that has returned.
      *
      * @throws Exception is logged, and the shard is handed over anyway

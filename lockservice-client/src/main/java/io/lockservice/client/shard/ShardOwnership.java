@@ -91,7 +91,7 @@ public final class ShardOwnership implements AutoCloseable {
         return elections.owned();
     }
 
-    /** The same as {@link #owned} for one shard; empty if this program does not own it. */
+    /** Returns this program's ownership of one shard at this moment; empty if the program does not own the shard. */
     public Optional<Leadership> leadership(int shard) {
         return elections.leadership(shard);
     }

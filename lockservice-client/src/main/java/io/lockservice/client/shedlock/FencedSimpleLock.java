@@ -42,8 +42,8 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     }
 
     /**
-     * Whether the time of the lock is not over yet. False as well while an extended lock is not renewed in time. Judged by this
-     * program's clock, without a request; time during which the machine was suspended counts.
+     * Whether the lock is still held, which it is until its {@code lockAtMostFor} is over at the latest. False as well while an extended
+     * lock is not renewed in time. Judged by this program's clock, without a request; time during which the machine was suspended counts.
      */
     public boolean isHeld() {
         return hold.isHeld();

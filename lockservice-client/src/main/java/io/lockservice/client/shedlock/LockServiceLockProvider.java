@@ -48,10 +48,10 @@ import net.javacrumbs.shedlock.support.LockException;
 public final class LockServiceLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = PlainLog.of(LockServiceLockProvider.class);
     private static final String DEFAULT_DIRECTORY = "/ls/local/shedlock";
-    private static final long MAX_WAIT_FOR_OWN_MS = 1_000;
+    private static final long PREVIOUS_HOLD_WAIT_MS = 1_000;
 
     /** How long a finished task waits for the cell to confirm the release. */
-    private static final long UNLOCK_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long UNLOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final LockServiceClient client;
     private final Loop loop;
@@ -99,7 +99,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         String name = nameOf(configuration.getName());
         TimedHold.checkAtLeast(configuration, TimedHold.MAX_LEASE_MS);
         long startNanos = loop.nanoTime();
-        BlockingCall<Optional<TimedHold>> acquiring = begin(() -> gone(name)
+        BlockingCall<Optional<TimedHold>> acquiring = begin(() -> awaitPreviousHold(name)
                 .compose(ignored ->
                         TimedHold.acquire(client, name, owner, configuration.getLockAtMostFor(), startNanos)));
         Optional<TimedHold> hold;
@@ -107,7 +107,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
             hold = result(acquiring);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            // The caller is gone and will never unlock it.
+            // Release a lock that is granted late, because the interrupted caller will never unlock it.
             acquiring.abandon(late -> late.ifPresent(each -> each.release(startNanos)));
             throw new LockException("interrupted while acquiring " + name, e);
         }
@@ -127,7 +127,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     void unlock(TimedHold hold, long endNanos) {
         BlockingCall<Void> releasing = begin(() -> hold.release(endNanos));
         try {
-            releasing.getUninterruptibly(UNLOCK_NANOS);
+            releasing.getUninterruptibly(UNLOCK_TIMEOUT_NANOS);
         } catch (TimeoutException | RuntimeException e) {
             boolean isClosed = !(e instanceof TimeoutException) && Finality.of(e) == Finality.ENDED;
             LOG.log(
@@ -138,10 +138,12 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    Optional<TimedHold> extended(TimedHold hold, LockConfiguration to) {
-        TimedHold.checkAtLeast(to, hold.leaseMs());
+    Optional<TimedHold> extended(TimedHold hold, LockConfiguration newConfiguration) {
+        TimedHold.checkAtLeast(newConfiguration, hold.leaseMs());
         try {
-            return result(begin(() -> hold.extend(to.getLockAtMostFor()))) ? Optional.of(hold) : Optional.empty();
+            return result(begin(() -> hold.extend(newConfiguration.getLockAtMostFor())))
+                    ? Optional.of(hold)
+                    : Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LockException("interrupted while extending " + hold.name(), e);
@@ -153,13 +155,13 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     }
 
     /** Waits up to 1 s for the end of this program's own last hold if its time is over but the cell has not yet released it. */
-    private Future<Void> gone(String name) {
+    private Future<Void> awaitPreviousHold(String name) {
         TimedHold last = holds.get(name);
         if (last == null || !last.isOver()) {
             return Future.succeededFuture();
         }
         Promise<Void> waited = Promise.promise();
-        loop.after(MAX_WAIT_FOR_OWN_MS, waited::tryComplete);
+        loop.after(PREVIOUS_HOLD_WAIT_MS, waited::tryComplete);
         last.onEnd(waited::tryComplete);
         return waited.future();
     }

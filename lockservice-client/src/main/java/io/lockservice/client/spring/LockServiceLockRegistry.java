@@ -54,13 +54,16 @@ public final class LockServiceLockRegistry implements ExpirableLockRegistry<Thre
         return locks.lock(AnyName.in(directory, lockKey.toString()));
     }
 
-    /** If the work fails, throws its exception. If the lock was lost as well, that is added as a suppressed exception. */
+    /**
+     * Runs {@code work} while holding the lock of this key. If the work fails, throws its exception. If the lock was lost as well, that is
+     * added as a suppressed exception.
+     */
     @Override
     public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> work)
             throws E, InterruptedException {
         ThreadLock lock = obtain(lockKey);
         lock.lockInterruptibly();
-        return finished(lock, work);
+        return callAndUnlock(lock, work);
     }
 
     /**
@@ -74,11 +77,11 @@ public final class LockServiceLockRegistry implements ExpirableLockRegistry<Thre
         if (!lock.tryLock(TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS)) {
             throw new TimeoutException("the lock " + lock.name() + " was not acquired within " + wait);
         }
-        return finished(lock, work);
+        return callAndUnlock(lock, work);
     }
 
     @SuppressWarnings("try")
-    private static <T, E extends Throwable> T finished(ThreadLock lock, CheckedCallable<T, E> work) throws E {
+    private static <T, E extends Throwable> T callAndUnlock(ThreadLock lock, CheckedCallable<T, E> work) throws E {
         try (ThreadLock.Held held = lock.held()) {
             return work.call();
         }

@@ -51,7 +51,10 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
         return properties.isEnabled();
     }
 
-    /** A web server that starts again may have another port, but Spring Cloud keeps the first one. */
+    /**
+     * Registers the application when its web server starts. Resets the port first, because a restarted server may have another one, and
+     * Spring Cloud would keep the old one.
+     */
     @Override
     public void onApplicationEvent(WebServerInitializedEvent event) {
         if (event.getApplicationContext() == getContext()) {
@@ -76,8 +79,8 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
     }
 
     /**
-     * Deregisters the application before the web server stops, which is the first thing Spring does afterwards. Otherwise
-     * callers would still be sent to a closed port.
+     * Deregisters the application when its context closes, just before Spring stops the web server. Otherwise callers would still be sent
+     * to a closed port.
      */
     @EventListener
     void closing(ContextClosedEvent event) {
@@ -86,7 +89,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
         }
     }
 
-    /** A context that is only paused keeps its web server. */
+    /** Deregisters the application when its context stops. A context that is only paused keeps its web server, and so stays registered. */
     @EventListener
     void stopped(ContextStoppedEvent event) {
         if (event.getApplicationContext() == getContext() && !(event instanceof ContextPausedEvent)) {

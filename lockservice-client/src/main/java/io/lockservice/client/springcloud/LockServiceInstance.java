@@ -63,8 +63,8 @@ public class LockServiceInstance implements ServiceInstance {
 
     @Override
     public String getScheme() {
-        String said = said();
-        return said.isEmpty() ? isSecure() ? "https" : "http" : said;
+        String declaredScheme = schemeInMetadata();
+        return declaredScheme.isEmpty() ? isSecure() ? "https" : "http" : declaredScheme;
     }
 
     /** Returns the URI, with an IPv6 address in brackets. */
@@ -98,7 +98,7 @@ public class LockServiceInstance implements ServiceInstance {
     }
 
     /** The scheme in the metadata, or an empty string if it is missing or not a valid scheme. */
-    private String said() {
+    private String schemeInMetadata() {
         String scheme = instance.metadata().getOrDefault("scheme", "").toLowerCase(Locale.ROOT);
         return SCHEME.matcher(scheme).matches() ? scheme : "";
     }

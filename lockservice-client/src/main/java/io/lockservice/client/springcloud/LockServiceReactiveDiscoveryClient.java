@@ -50,7 +50,7 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
         return Flux.defer(() -> {
             Future<Service> known = registry.resolve(serviceId);
             Mono<Service> service =
-                    known.succeeded() ? Mono.just(known.result()) : asked(() -> registry.resolve(serviceId));
+                    known.succeeded() ? Mono.just(known.result()) : queryCell(() -> registry.resolve(serviceId));
             return service.flatMapIterable(Service::instances)
                     .map(each -> new LockServiceInstance(each.service(), each.id(), each.instance()));
         });
@@ -59,7 +59,7 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
     /** Emits the sorted names of all services that have instances. Queries the cell on every subscription. */
     @Override
     public Flux<String> getServices() {
-        return Flux.defer(() -> asked(registry::names).flatMapIterable(names -> names));
+        return Flux.defer(() -> queryCell(registry::names).flatMapIterable(names -> names));
     }
 
     @Override
@@ -67,9 +67,12 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
         return order;
     }
 
-    /** Leaves the client's own thread first, because slow subscribers or a scheduler that blocks would delay keep-alives. */
-    private <T> Mono<T> asked(Supplier<Future<T>> question) {
-        return Mono.fromCompletionStage(() -> question.get().toCompletionStage())
+    /**
+     * Runs a query of the cell, and emits the result on Reactor's parallel scheduler. The result first leaves the client's own thread,
+     * because a slow subscriber or a blocking scheduler would delay keep-alives there.
+     */
+    private <T> Mono<T> queryCell(Supplier<Future<T>> query) {
+        return Mono.fromCompletionStage(() -> query.get().toCompletionStage())
                 .publishOn(Schedulers.fromExecutor(registry.client().loop()::offload))
                 .publishOn(Schedulers.parallel());
     }

@@ -30,8 +30,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     public static final String UP = "UP";
 
     /**
-     * The status of an instance that other programs cannot find, because it was set or because the cell does not have it
-     * at the moment.
+     * The status of an instance that other programs cannot find, because it was marked as down or is not registered in the cell at the
+     * moment.
      */
     public static final String DOWN = "DOWN";
 
@@ -42,14 +42,14 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     public static final String UNKNOWN = "UNKNOWN";
 
     private static final long DEFAULT_WAIT_MS = 3_000;
-    private static final String SET = "set through Spring Cloud";
+    private static final String SET_STATUS_REASON = "set through Spring Cloud";
 
     private final NameRegistry registry;
     private final long waitMs;
     private final Map<Key, Entry> entries = new HashMap<>();
 
-    /** What the application has reported, if that is not up. It may do so before it registers the instance. */
-    private final Map<Key, Health> reported = new HashMap<>();
+    /** The health that the application has reported for each instance that is not up. A report may come before the registration. */
+    private final Map<Key, Health> reportedHealth = new HashMap<>();
 
     private record Key(String service, String id) {
         static Key of(LockServiceRegistration registration) {
@@ -60,7 +60,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /** A registered instance. */
     private static final class Entry {
         private final Registration registration;
-        private Health set = Health.UP;
+        private Health operatorHealth = Health.UP;
 
         /** Whether the cell has ever had the instance as up. */
         private volatile boolean wasUp;
@@ -106,18 +106,19 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         }
     }
 
-    private synchronized Entry register(LockServiceRegistration registration, Health set) {
+    private synchronized Entry register(LockServiceRegistration registration, Health operatorHealth) {
         Key key = Key.of(registration);
         Entry entry = entries.get(key);
         if (entry == null) {
-            entry = new Entry(registry.register(key.service(), key.id(), registration.instance(), health(key, set)));
+            entry = new Entry(
+                    registry.register(key.service(), key.id(), registration.instance(), health(key, operatorHealth)));
             entries.put(key, entry);
-            noteIfUp(entry, health(key, set));
-        } else if (set.isUp()) {
+            noteIfUp(entry, health(key, operatorHealth));
+        } else if (operatorHealth.isUp()) {
             entry.registration.update(registration.instance());
         }
-        if (!set.equals(entry.set)) {
-            entry.set = set;
+        if (!operatorHealth.equals(entry.operatorHealth)) {
+            entry.operatorHealth = operatorHealth;
             send(key, entry);
         }
         return entry;
@@ -126,7 +127,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /** Says whether the application is ready for the instance's traffic, also before it is registered. Returns at once. */
     public synchronized void report(LockServiceRegistration registration, Health health) {
         Key key = Key.of(registration);
-        reported.compute(key, (same, before) -> health.isUp() ? null : health);
+        reportedHealth.compute(key, (same, before) -> health.isUp() ? null : health);
         Entry entry = entries.get(key);
         if (entry != null) {
             send(key, entry);
@@ -150,12 +151,12 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         return entry != null && entry.wasUp;
     }
 
-    private Health health(Key key, Health set) {
-        return set.isUp() ? reported.getOrDefault(key, Health.UP) : set;
+    private Health health(Key key, Health operatorHealth) {
+        return operatorHealth.isUp() ? reportedHealth.getOrDefault(key, Health.UP) : operatorHealth;
     }
 
     private void send(Key key, Entry entry) {
-        Health health = health(key, entry.set);
+        Health health = health(key, entry.operatorHealth);
         entry.registration.report(health);
         noteIfUp(entry, health);
     }
@@ -205,8 +206,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         String wanted = status.toUpperCase(Locale.ROOT);
         switch (wanted) {
             case UP -> register(registration);
-            case DOWN -> awaitStatus(register(registration, Health.down(SET)));
-            case OUT_OF_SERVICE -> awaitStatus(register(registration, Health.draining(SET)));
+            case DOWN -> awaitStatus(register(registration, Health.down(SET_STATUS_REASON)));
+            case OUT_OF_SERVICE -> awaitStatus(register(registration, Health.draining(SET_STATUS_REASON)));
             default ->
                 throw new IllegalArgumentException(
                         "a status must be " + UP + ", " + DOWN + " or " + OUT_OF_SERVICE + ", not " + status);
@@ -228,7 +229,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         if (known == null) {
             return UNKNOWN;
         }
-        return switch (health(Key.of(registration), known.set).status()) {
+        return switch (health(Key.of(registration), known.operatorHealth).status()) {
             case UP -> known.registration.isRegistered() ? UP : DOWN;
             case DOWN -> DOWN;
             case DRAINING -> OUT_OF_SERVICE;
@@ -247,7 +248,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         }
     }
 
-    /** Waits for all at once, so that many instances take no longer than one. */
+    /** Waits for all these deregistrations in parallel, so that many instances take no longer than one. */
     private void await(List<Registration> leaving) {
         if (leaving.isEmpty()) {
             return;

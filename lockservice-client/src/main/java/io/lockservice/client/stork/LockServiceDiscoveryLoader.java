@@ -46,12 +46,15 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
         return ownType();
     }
 
-    /** Stork does not start if two loaders have the same type, so the shaded client gives way to the full one. */
+    /**
+     * Returns this loader's type. The shaded client uses another type if the full client is present too, because Stork does not start with
+     * two loaders of one type.
+     */
     static String ownType() {
         return Shading.isBesideOriginal(LockServiceDiscoveryLoader.class.getName()) ? TYPE + "-shaded" : TYPE;
     }
 
-    /** Throws an {@link IllegalArgumentException} if the configuration is invalid. */
+    /** Creates the discovery of one service. Throws an {@link IllegalArgumentException} if the configuration is invalid. */
     @Override
     public ServiceDiscovery createServiceDiscovery(
             ConfigWithType config,

@@ -13,11 +13,11 @@ import java.util.function.Supplier;
  */
 public final class LockServiceInfrastructure implements StorkInfrastructure {
     private final NameRegistry registry;
-    private final StorkInfrastructure others;
+    private final StorkInfrastructure delegate;
 
-    private LockServiceInfrastructure(NameRegistry registry, StorkInfrastructure others) {
+    private LockServiceInfrastructure(NameRegistry registry, StorkInfrastructure delegate) {
         this.registry = registry;
-        this.others = others;
+        this.delegate = delegate;
     }
 
     /**
@@ -25,36 +25,36 @@ public final class LockServiceInfrastructure implements StorkInfrastructure {
      * closing the registry.
      */
     public static LockServiceInfrastructure of(NameRegistry registry) {
-        return of(registry, new Kept());
+        return of(registry, new CachingInfrastructure());
     }
 
     /**
      * Combines this registry with another infrastructure, which provides everything else. The caller remains
      * responsible for closing the registry.
      */
-    public static LockServiceInfrastructure of(NameRegistry registry, StorkInfrastructure others) {
-        return new LockServiceInfrastructure(registry, others);
+    public static LockServiceInfrastructure of(NameRegistry registry, StorkInfrastructure delegate) {
+        return new LockServiceInfrastructure(registry, delegate);
     }
 
     @Override
     public <T> T get(Class<T> utilityClass, Supplier<T> defaultSupplier) {
         return utilityClass == NameRegistry.class
                 ? utilityClass.cast(registry)
-                : others.get(utilityClass, defaultSupplier);
+                : delegate.get(utilityClass, defaultSupplier);
     }
 
     @Override
     public ObservationCollector getObservationCollector() {
-        return others.getObservationCollector();
+        return delegate.getObservationCollector();
     }
 
-    /** Does the same as Stork's default infrastructure, which is in a library that is not needed otherwise. */
-    private static final class Kept implements StorkInfrastructure {
-        private final Map<Class<?>, Object> kept = new ConcurrentHashMap<>();
+    /** Keeps one object for each class, like Stork's default infrastructure. That class is not used, because it needs a further library. */
+    private static final class CachingInfrastructure implements StorkInfrastructure {
+        private final Map<Class<?>, Object> utilities = new ConcurrentHashMap<>();
 
         @Override
         public <T> T get(Class<T> utilityClass, Supplier<T> defaultSupplier) {
-            return utilityClass.cast(kept.computeIfAbsent(utilityClass, ignored -> defaultSupplier.get()));
+            return utilityClass.cast(utilities.computeIfAbsent(utilityClass, ignored -> defaultSupplier.get()));
         }
     }
 }

@@ -31,7 +31,7 @@ public final class LockServiceRegistrarLoader implements ServiceRegistrarLoader<
         return LockServiceDiscoveryLoader.ownType();
     }
 
-    /** Throws an {@link IllegalArgumentException} if the configuration is invalid. */
+    /** Creates the registrar of one service. Throws an {@link IllegalArgumentException} if the configuration is invalid. */
     @Override
     public ServiceRegistrar<Metadata.NoMetadataKey> createServiceRegistrar(
             ConfigWithType config, String serviceName, StorkInfrastructure storkInfrastructure) {

@@ -25,18 +25,18 @@ public final class ClientNetwork {
     private final String name;
     private final CellConfig config;
     private final Map<Integer, ReplicaProxy> proxies = new TreeMap<>();
-    private volatile NetworkConditions worst = NetworkConditions.GOOD;
+    private volatile NetworkConditions worstConditions = NetworkConditions.GOOD;
 
     private ClientNetwork(String name, CellConfig config) {
         this.name = name;
         this.config = config;
     }
 
-    static ClientNetwork open(String name, Vertx vertx, NetClient outwards, CellConfig config) {
+    static ClientNetwork open(String name, Vertx vertx, NetClient netClient, CellConfig config) {
         ClientNetwork network = new ClientNetwork(name, config);
         List<Future<ReplicaProxy>> opening = config.replicas().stream()
                 .map(each -> {
-                    ReplicaProxy proxy = new ReplicaProxy(vertx, outwards, each.host(), each.http());
+                    ReplicaProxy proxy = new ReplicaProxy(vertx, netClient, each.host(), each.http());
                     network.proxies.put(each.id(), proxy);
                     return proxy.open();
                 })
@@ -102,26 +102,26 @@ public final class ClientNetwork {
 
     /** Breaks all open connections, with the requests on them. New connections work. */
     public void cut(int... replicas) {
-        on(ReplicaProxy::cut, replicas);
+        applyToProxies(ReplicaProxy::cut, replicas);
     }
 
     /** Ends all partitions and delays. */
     public void heal() {
         change(now -> NetworkConditions.GOOD);
-        worst = NetworkConditions.GOOD;
+        worstConditions = NetworkConditions.GOOD;
     }
 
     /** Whether there is a partition or delay on the way to any replica. */
     boolean isFaulty() {
-        return !worst.equals(NetworkConditions.GOOD);
+        return !worstConditions.equals(NetworkConditions.GOOD);
     }
 
     private void change(UnaryOperator<NetworkConditions> change, int... replicas) {
-        worst = change.apply(worst);
-        on(proxy -> proxy.change(change), replicas);
+        worstConditions = change.apply(worstConditions);
+        applyToProxies(proxy -> proxy.change(change), replicas);
     }
 
-    private void on(Function<ReplicaProxy, Future<Void>> action, int... replicas) {
+    private void applyToProxies(Function<ReplicaProxy, Future<Void>> action, int... replicas) {
         for (int id : replicas) {
             if (!proxies.containsKey(id)) {
                 throw new IllegalArgumentException("no replica " + id + " in this cell, only " + proxies.keySet());

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The data are in a temporary directory, which is deleted with the cell. The cell runs health checks at loopback addresses.
  */
 public final class LockServiceCell implements AutoCloseable {
-    private static final long LOOK_AGAIN_MS = 20;
-    private static final long MAX_GOODBYE_MS = 2_000;
+    private static final long POLL_INTERVAL_MS = 20;
+    private static final long CLIENT_WAIT_MS = 2_000;
 
     private final InProcessReplicas replicas;
     private final CellClients clients;
@@ -120,7 +120,7 @@ public final class LockServiceCell implements AutoCloseable {
             return this;
         }
 
-        /** Sets a number of the cell's configuration, such as {@code files.maxContentBytes}. */
+        /** Sets a numeric key of the cell's configuration, such as {@code files.maxContentBytes}. */
         public Builder setting(String key, long value) {
             blueprint.setting(key, value);
             return this;
@@ -200,7 +200,8 @@ public final class LockServiceCell implements AutoCloseable {
     private void checkIfDisturbed() {
         if (isDisturbed) {
             isDisturbed = false;
-            // A client may be waiting for a paused replica.
+            // Check the clients only if the cell serves and no replica is paused, because a client may be waiting for
+            // that replica.
             boolean isServing = replicas.isMajorityRunning()
                     && servers().size() == running().size();
             ServiceLoader.load(CellCheck.class)
@@ -295,15 +296,15 @@ public final class LockServiceCell implements AutoCloseable {
     public void expire(Session session) {
         replicas.expire(session.id());
         LockServiceClient operator = clients.operator();
-        Operation look = SessionApi.getSession(session.id()).operation();
-        BoundedWaits.until(() -> isOver(operator, look, session.id()), "expiring the session");
+        Operation readSession = SessionApi.getSession(session.id()).operation();
+        BoundedWaits.until(() -> isOver(operator, readSession, session.id()), "expiring the session");
         if (!clients.isCutOff(session.client())) {
-            Await.quietly("reading the session", session.execute(look), MAX_GOODBYE_MS);
+            Await.quietly("reading the session", session.execute(readSession), CLIENT_WAIT_MS);
         }
     }
 
-    private @Nullable Boolean isOver(LockServiceClient operator, Operation look, String session) {
-        Future<Boolean> over = operator.execute(look)
+    private @Nullable Boolean isOver(LockServiceClient operator, Operation readSession, String session) {
+        Future<Boolean> over = operator.execute(readSession)
                 .map(alive -> false)
                 .recover(failure -> failure instanceof SessionExpiredException
                         ? Future.succeededFuture(true)
@@ -311,7 +312,7 @@ public final class LockServiceCell implements AutoCloseable {
         if (BoundedWaits.await(over, "asking the cell for the session")) {
             return true;
         }
-        // The leader may have changed before it expired the session.
+        // Expire the session again, because the leader may have changed before it did so.
         replicas.expire(session);
         sleep();
         return null;
@@ -319,7 +320,7 @@ public final class LockServiceCell implements AutoCloseable {
 
     private static void sleep() {
         try {
-            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -356,7 +357,7 @@ public final class LockServiceCell implements AutoCloseable {
     /** Transfers the leadership to another replica. Returns the id of the new leader. */
     public int transferLeadership() {
         int former = leader();
-        move(null);
+        moveLeader(null);
         int next = replicas.leaderOtherThan(former);
         checkIfDisturbed();
         return next;
@@ -365,12 +366,12 @@ public final class LockServiceCell implements AutoCloseable {
     /** Transfers the leadership to this replica. */
     public void transferLeadership(int to) {
         replicas.member(to);
-        move(to);
+        moveLeader(to);
         BoundedWaits.until(() -> leader() == to ? Boolean.TRUE : null, "transferring the leadership to replica " + to);
         checkIfDisturbed();
     }
 
-    private void move(@Nullable Integer to) {
+    private void moveLeader(@Nullable Integer to) {
         isDisturbed = true;
         BoundedWaits.await(clients.operator().call(CellApi.moveLeader(to)).future(), "transferring the leadership");
     }
@@ -419,7 +420,7 @@ public final class LockServiceCell implements AutoCloseable {
     }
 
     /**
-     * For a cell that is never closed, because other shutdown hooks still call it.
+     * Deletes the cell's data when the JVM exits. For a cell that is never closed, because other shutdown hooks still call it.
      *
      * @hidden
      */
@@ -440,9 +441,9 @@ public final class LockServiceCell implements AutoCloseable {
     private void closeAll() {
         clients.repair();
         replicas.resumeAll();
-        Future<Void> goodbye = clients.shutdown();
+        Future<Void> clientsClosed = clients.shutdown();
         if (replicas.isMajorityRunning()) {
-            Await.quietly("closing the clients", goodbye, MAX_GOODBYE_MS);
+            Await.quietly("closing the clients", clientsClosed, CLIENT_WAIT_MS);
         }
         replicas.close();
         clients.close();

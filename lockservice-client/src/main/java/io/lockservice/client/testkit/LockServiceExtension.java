@@ -33,18 +33,25 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * <p>With the Spring Boot starter, the cell of a Spring test belongs to its application context, and the beans use it.
  */
 public final class LockServiceExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
-    /** Annotations that describe a parameter, and do not say where it comes from. Many libraries have their own. */
-    private static final Set<String> DESCRIPTIONS = Set.of("Deprecated", "NonNull", "Nonnull", "NotNull", "Nullable");
+    /**
+     * The simple names of annotations that do not hand a parameter to another extension. Many libraries have their own annotations with
+     * these names.
+     */
+    private static final Set<String> IGNORED_ANNOTATIONS =
+            Set.of("Deprecated", "NonNull", "Nonnull", "NotNull", "Nullable");
 
     /** Annotations that hand all parameters of a constructor to a container. */
-    private static final Set<String> INJECTIONS = Set.of("Autowired", "Inject");
+    private static final Set<String> INJECTION_ANNOTATIONS = Set.of("Autowired", "Inject");
 
-    /** A class of the starter: a {@link ParameterResolver}, and a {@link Predicate} for the tests that it serves. */
-    private static final String SPRING_TESTS = "io.lockservice.spring.boot.testing.SpringTestParameters";
+    /**
+     * The name of the starter's class that provides parameters in Spring tests. It is a {@link ParameterResolver}, and a {@link Predicate}
+     * that says which tests it serves.
+     */
+    private static final String SPRING_RESOLVER_CLASS = "io.lockservice.spring.boot.testing.SpringTestParameters";
 
-    private final Optional<ParameterResolver> spring = ReflectionSupport.tryToLoadClass(
+    private final Optional<ParameterResolver> springResolver = ReflectionSupport.tryToLoadClass(
                     "org.springframework.test.context.TestContext")
-            .andThen(present -> ReflectionSupport.tryToLoadClass(SPRING_TESTS))
+            .andThen(present -> ReflectionSupport.tryToLoadClass(SPRING_RESOLVER_CLASS))
             .toOptional()
             .map(type -> (ParameterResolver) ReflectionSupport.newInstance(type));
 
@@ -53,7 +60,7 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
      */
     public LockServiceExtension() {}
 
-    /** Called by JUnit 5.12 and later, which then tell the extension for which test they call a constructor. */
+    /** Asks JUnit 5.12 and later to pass the test method's context when it calls a constructor, so that the extension knows the test. */
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
         return ExtensionContextScope.TEST_METHOD;
@@ -63,31 +70,32 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
         return (type == LockServiceCell.class || type == LockServiceClient.class || type == Session.class)
-                && Arrays.stream(parameter.getParameter().getAnnotations()).allMatch(LockServiceExtension::isForUs)
+                && Arrays.stream(parameter.getParameter().getAnnotations())
+                        .allMatch(LockServiceExtension::allowsThisExtension)
                 && Arrays.stream(parameter.getDeclaringExecutable().getAnnotations())
-                        .noneMatch(each ->
-                                INJECTIONS.contains(each.annotationType().getSimpleName()))
-                && springIn(context)
+                        .noneMatch(each -> INJECTION_ANNOTATIONS.contains(
+                                each.annotationType().getSimpleName()))
+                && springResolverFor(context)
                         .map(other -> other.supportsParameter(parameter, context))
                         .orElse(true);
     }
 
     @SuppressWarnings("unchecked")
-    private Optional<ParameterResolver> springIn(ExtensionContext context) {
-        return spring.filter(other -> ((Predicate<ExtensionContext>) other).test(context));
+    private Optional<ParameterResolver> springResolverFor(ExtensionContext context) {
+        return springResolver.filter(other -> ((Predicate<ExtensionContext>) other).test(context));
     }
 
-    private static boolean isForUs(Annotation annotation) {
+    private static boolean allowsThisExtension(Annotation annotation) {
         List<ExtendWith> extensions = annotation instanceof ExtendWith direct
                 ? List.of(direct)
                 : AnnotationSupport.findRepeatableAnnotations(annotation.annotationType(), ExtendWith.class);
-        return DESCRIPTIONS.contains(annotation.annotationType().getSimpleName())
+        return IGNORED_ANNOTATIONS.contains(annotation.annotationType().getSimpleName())
                 || extensions.stream().anyMatch(each -> List.of(each.value()).contains(LockServiceExtension.class));
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        Optional<ParameterResolver> other = springIn(context);
+        Optional<ParameterResolver> other = springResolverFor(context);
         if (other.isPresent()) {
             return Objects.requireNonNull(other.get().resolveParameter(parameter, context));
         }

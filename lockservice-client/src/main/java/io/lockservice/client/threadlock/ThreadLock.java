@@ -42,12 +42,12 @@ public final class ThreadLock implements Lock {
 
     private final ThreadLocks locks;
     private final String name;
-    private volatile long usedNanos;
+    private volatile long lastUsedNanos;
 
     ThreadLock(ThreadLocks locks, String name) {
         this.locks = locks;
         this.name = name;
-        this.usedNanos = locks.nanoTime();
+        this.lastUsedNanos = locks.nanoTime();
     }
 
     /** The name of the node that is locked. */
@@ -61,8 +61,8 @@ public final class ThreadLock implements Lock {
      * of this program that holds the lock; empty if there is none.
      */
     public OptionalLong token() {
-        HeldLock now = known();
-        return now == null || !now.isHeld() ? OptionalLong.empty() : OptionalLong.of(now.token());
+        HeldLock current = ownOrOtherThreadsLock();
+        return current == null || !current.isHeld() ? OptionalLong.empty() : OptionalLong.of(current.token());
     }
 
     /**
@@ -101,7 +101,7 @@ public final class ThreadLock implements Lock {
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      */
     public Held held() {
-        return new Held(this, own().lock.token());
+        return new Held(this, requireOwnHold().lock.token());
     }
 
     /**
@@ -121,28 +121,28 @@ public final class ThreadLock implements Lock {
 
     @Override
     public void lock() {
-        if (!lockedUninterruptibly(WaitLimits.ENDLESS)) {
+        if (!lockUninterruptibly(WaitLimits.ENDLESS)) {
             throw new LostLockException(name);
         }
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        refuseInterrupted();
-        if (!locked(WaitLimits.ENDLESS, true)) {
+        throwIfInterrupted();
+        if (!lockOrReenter(WaitLimits.ENDLESS, true)) {
             throw new LostLockException(name);
         }
     }
 
     @Override
     public boolean tryLock() {
-        return lockedUninterruptibly(WaitLimits.ONE_ANSWER);
+        return lockUninterruptibly(WaitLimits.ONE_ANSWER);
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-        refuseInterrupted();
-        return locked(WaitLimits.of(time, unit), true);
+        throwIfInterrupted();
+        return lockOrReenter(WaitLimits.of(time, unit), true);
     }
 
     /**
@@ -155,13 +155,13 @@ public final class ThreadLock implements Lock {
      */
     @Override
     public void unlock() {
-        Hold hold = own();
+        Hold hold = requireOwnHold();
         if (hold.count > 1 && !hold.lock.isOver()) {
             hold.count--;
             return;
         }
         boolean isHeld = hold.lock.isHeld();
-        free(hold);
+        endHold(hold);
         if (!isHeld) {
             // In jeopardy the session may still hold the lock, so release it: no thread will unlock it later.
             hold.lock.giveUp();
@@ -184,9 +184,9 @@ public final class ThreadLock implements Lock {
      * was lost; at once if that has happened already. Does nothing if no thread of this program holds the lock.
      */
     public void onLost(Runnable action) {
-        HeldLock now = known();
-        if (now != null) {
-            now.onLost(reason -> action.run());
+        HeldLock current = ownOrOtherThreadsLock();
+        if (current != null) {
+            current.onLost(reason -> action.run());
         }
     }
 
@@ -201,7 +201,7 @@ public final class ThreadLock implements Lock {
         return "lock " + name + (token().isPresent() ? " (held)" : "");
     }
 
-    private Hold own() {
+    private Hold requireOwnHold() {
         Hold hold = locks.holds().get(locks, name);
         if (hold == null) {
             throw new IllegalMonitorStateException("this thread does not hold " + name + "; it may have been lost");
@@ -210,49 +210,51 @@ public final class ThreadLock implements Lock {
     }
 
     /** This thread's hold, even if it is lost. If there is none, the hold of another thread of this program. */
-    private @Nullable HeldLock known() {
-        Hold mine = locks.holds().get(locks, name);
-        return mine == null ? locks.held().get(name) : mine.lock;
+    private @Nullable HeldLock ownOrOtherThreadsLock() {
+        Hold ownHold = locks.holds().get(locks, name);
+        return ownHold == null ? locks.held().get(name) : ownHold.lock;
     }
 
     boolean isUnusedSince(long nanos) {
-        return usedNanos - nanos <= 0;
+        return lastUsedNanos - nanos <= 0;
     }
 
-    private static void refuseInterrupted() throws InterruptedException {
+    private static void throwIfInterrupted() throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
     }
 
-    private boolean lockedUninterruptibly(WaitLimits limits) {
+    private boolean lockUninterruptibly(WaitLimits limits) {
         try {
-            return locked(limits, false);
+            return lockOrReenter(limits, false);
         } catch (InterruptedException e) {
             throw new IllegalStateException("waits without regard to interrupts", e);
         }
     }
 
-    private boolean locked(WaitLimits limits, boolean interruptibly) throws InterruptedException {
+    private boolean lockOrReenter(WaitLimits limits, boolean interruptibly) throws InterruptedException {
         Hold hold = locks.holds().get(locks, name);
         if (hold != null && hold.isLossKnown) {
-            free(hold);
+            endHold(hold);
             hold = null;
         }
         if (hold == null) {
-            return acquired(limits, interruptibly);
+            return acquireFromCell(limits, interruptibly);
         }
         if (isHeldStill(hold.lock, limits, interruptibly)) {
             hold.count++;
             return true;
         }
         if (hold.lock.isOver()) {
-            free(hold);
+            endHold(hold);
         }
         return false;
     }
 
-    /** Whether the lock is still held. In jeopardy this waits until that is known, if the caller waits for others at all. */
+    /**
+     * Whether the lock is still held. In jeopardy this waits until that is known, but no longer than the caller would wait for the lock.
+     */
     private boolean isHeldStill(HeldLock lock, WaitLimits limits, boolean interruptibly) throws InterruptedException {
         long startNanos = locks.nanoTime();
         while (!lock.isHeld() && !lock.isOver()) {
@@ -272,7 +274,7 @@ public final class ThreadLock implements Lock {
         return lock.isHeld();
     }
 
-    private boolean acquired(WaitLimits limits, boolean interruptibly) throws InterruptedException {
+    private boolean acquireFromCell(WaitLimits limits, boolean interruptibly) throws InterruptedException {
         if (locks.isClosed()) {
             throw new IllegalStateException("these locks were closed");
         }
@@ -283,7 +285,7 @@ public final class ThreadLock implements Lock {
                             + " already, through another ThreadLocks or another form of its name, so it would wait"
                             + " forever");
         }
-        usedNanos = locks.nanoTime();
+        lastUsedNanos = locks.nanoTime();
         // Each thread is an actor of its own, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
                 .withActor("thread-" + Thread.currentThread().getId());
@@ -296,7 +298,7 @@ public final class ThreadLock implements Lock {
             Hold hold = new Hold(claim, lock);
             locks.holds().add(locks, name, hold);
             if (locks.holds().isClosed(locks)) {
-                free(hold);
+                endHold(hold);
                 throw new IllegalStateException("these locks were closed");
             }
             return true;
@@ -327,8 +329,8 @@ public final class ThreadLock implements Lock {
     }
 
     /** Ends this thread's hold. */
-    private void free(Hold hold) {
-        usedNanos = locks.nanoTime();
+    private void endHold(Hold hold) {
+        lastUsedNanos = locks.nanoTime();
         locks.holds().remove(locks, name);
         locks.held().remove(name, hold.lock);
         locks.loop().execute(hold.claim::end);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadLocks implements AutoCloseable {
     private final LockServiceClient client;
-    private final @Nullable Session given;
-    private final @Nullable SharedSession own;
+    private final @Nullable Session borrowedSession;
+    private final @Nullable SharedSession ownSession;
     private final ThreadHolds holds;
     private final Map<String, ThreadLock> locks = new ConcurrentHashMap<>();
     /** By name, the lock that a thread of this program holds, or has lost without noticing yet. */
@@ -32,10 +32,11 @@ public final class ThreadLocks implements AutoCloseable {
 
     private volatile boolean closed;
 
-    private ThreadLocks(LockServiceClient client, @Nullable Session given, @Nullable SharedSession own) {
+    private ThreadLocks(
+            LockServiceClient client, @Nullable Session borrowedSession, @Nullable SharedSession ownSession) {
         this.client = client;
-        this.given = given;
-        this.own = own;
+        this.borrowedSession = borrowedSession;
+        this.ownSession = ownSession;
         this.holds = ThreadHolds.of(client);
     }
 
@@ -71,20 +72,20 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * No lock can be acquired after this call. A session of this object's own is closed, which releases its locks and makes waiting
-     * threads fail. Before that, other threads that hold a lock are told that it is lost, and have the client's operation timeout to
-     * unlock. If one does not, the lease runs out instead. If the session was passed in, locks stay held until they are unlocked. Waits
-     * up to 10 s, but not on an event loop.
+     * Closes this object, so that no lock can be acquired any more. A session of this object's own is closed, which releases its locks and
+     * makes waiting threads fail. Before that, other threads that hold a lock are told that it is lost, and have the client's operation
+     * timeout to unlock. If one does not, the lease runs out instead. If the session was passed in, locks stay held until they are
+     * unlocked. Waits up to 10 s, but not on an event loop.
      */
     @Override
     public void close() {
         closed = true;
-        if (own != null) {
+        if (ownSession != null) {
             Thread caller = Thread.currentThread();
             client.closing()
                     .close(
                             "the session of these locks",
-                            () -> own.shutdown(holds.stop(hold -> hold.claim.isOf(this), caller)));
+                            () -> ownSession.shutdown(holds.stop(hold -> hold.claim.isOf(this), caller)));
         }
     }
 
@@ -102,23 +103,23 @@ public final class ThreadLocks implements AutoCloseable {
 
     /** The session to lock with. Each call needs a later call of {@link #done}. Must be called on the loop. */
     Future<Session> use() {
-        return own == null ? Future.succeededFuture(given) : own.use();
+        return ownSession == null ? Future.succeededFuture(borrowedSession) : ownSession.use();
     }
 
-    /** One user no longer needs the session. */
+    /** Ends one use of the session that {@link #use} began. */
     void done() {
-        if (own != null) {
-            own.done();
+        if (ownSession != null) {
+            ownSession.done();
         }
     }
 
     boolean isOpening() {
-        return own != null && own.isOpening();
+        return ownSession != null && ownSession.isOpening();
     }
 
     /** Whether an expired session is replaced. */
     boolean replacesSession() {
-        return own != null;
+        return ownSession != null;
     }
 
     ThreadHolds holds() {

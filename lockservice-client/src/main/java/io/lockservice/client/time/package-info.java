@@ -1,5 +1,5 @@
 /**
- * Clocks: the event loop on which a client works, leases, and the detection of suspended machines.
+ * The client's timekeeping: its event loop, leases, and the detection of suspended machines.
  *
  * <p>Every other package reads the time from the loop, so that tests can control it.
  */

@@ -20,7 +20,8 @@ public record Address(String host, int port, boolean tls) {
     private static final int MAX_PORT = 65_535;
 
     /**
-     * Allows host names that are not valid in a URI, such as {@code lock_1}, because containers and Windows machines have them.
+     * Matches the URL of a replica. It allows host names that are not valid in a URI, such as {@code lock_1}, because containers and
+     * Windows machines have them.
      */
     private static final Pattern URL = Pattern.compile(
             "(?i)(?:(https?)://)?(\\[[0-9a-f:.]+(?:%[^]/\\s]+)?]|[^\\s/?#@:,;\\[\\]\\\\]+)(?::([0-9]{1,5}))?/?");
@@ -64,7 +65,10 @@ public record Address(String host, int port, boolean tls) {
         return HostPort.host(host);
     }
 
-    /** Written out, because Java generates some fifteen classes when a program first uses the methods that a record has by itself. */
+    /**
+     * Compares all components. This method is written by hand for a faster start: Java generates some fifteen classes at the first use of a
+     * record's default methods.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Address address

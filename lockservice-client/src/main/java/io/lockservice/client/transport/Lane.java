@@ -12,6 +12,6 @@ public enum Lane {
     CALL,
     /** Calls that may wait at the cell for long. */
     WAIT,
-    /** The one request that waits for a change of the members. It takes nothing from the program's calls. */
+    /** The single long poll that waits for a change of the cell's members. It does not count against the limits of the program's calls. */
     MEMBERS
 }

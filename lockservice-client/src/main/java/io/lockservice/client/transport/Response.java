@@ -8,7 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer. {@link #verdict} tells whether it came from the cell.
+ * The response to one HTTP request. {@link #verdict} tells whether it came from the cell.
  *
  * @param status the HTTP status
  * @param headers with case-insensitive names
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param isWhole whether it came over a channel, so that the body is known to be complete. An answer by HTTP may be truncated
  */
 public record Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
-    private static final int FIRST_REFUSAL = 400;
+    private static final int FIRST_ERROR_STATUS = 400;
 
     /** An answer that may be truncated. */
     public Response(int status, MultiMap headers, Buffer body) {
@@ -33,7 +33,7 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
      * {@link #verdict}.
      */
     public boolean succeeded() {
-        return status < FIRST_REFUSAL;
+        return status < FIRST_ERROR_STATUS;
     }
 
     /** A header's value as a whole number; {@code otherwise} if it is missing or no number. */

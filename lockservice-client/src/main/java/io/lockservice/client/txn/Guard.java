@@ -11,54 +11,55 @@ public final class Guard {
         this.json = json;
     }
 
-    /** The node exists. */
+    /** Holds if the node exists. */
     public static Guard exists(String name) {
         return new Guard(JsonObject.of("name", name, "exists", true));
     }
 
-    /** The node does not exist. */
+    /** Holds if the node does not exist. */
     public static Guard absent(String name) {
         return new Guard(JsonObject.of("name", name, "exists", false));
     }
 
-    /** The node was neither written nor created again since it had this stat. */
+    /** Holds if the node was neither written nor created again since it had this stat. */
     public static Guard unchanged(Stat stat) {
         return version(stat.name(), stat.instance(), stat.contentGeneration());
     }
 
-    /** The node exists with both of these numbers. */
+    /** Holds if the node exists with this instance and this content generation. */
     public static Guard version(String name, long instance, long contentGeneration) {
         return new Guard(JsonObject.of("name", name, "instance", instance, "contentGeneration", contentGeneration));
     }
 
-    /** The node is still this instance, whatever its content is. */
+    /** Holds if the node is still this instance, whatever its content is. */
     public static Guard instance(String name, long instance) {
         return new Guard(JsonObject.of("name", name, "instance", instance));
     }
 
-    /** The node has this content generation. A node that was created again counts from the start, so prefer {@link #unchanged}. */
+    /** Holds if the node has this content generation. A node that was created again counts from the start, so prefer {@link #unchanged}. */
     public static Guard contentGeneration(String name, long contentGeneration) {
         return new Guard(JsonObject.of("name", name, "contentGeneration", contentGeneration));
     }
 
-    /** The grant that this sequencer describes is valid. It may be that of another session. */
+    /** Holds if the grant that this sequencer describes is valid. It may be that of another session. */
     public static Guard held(String sequencer) {
         return new Guard(JsonObject.of("sequencer", sequencer));
     }
 
-    /** The session with this id is alive. */
+    /** Holds if the session with this id is alive. */
     public static Guard alive(String session) {
         return new Guard(JsonObject.of("session", session));
     }
 
-    /** The cell's leader has not changed since {@link TransactionResult#epoch} was {@code epoch}. */
+    /** Holds if the cell's leader has not changed since {@link TransactionResult#epoch} was {@code epoch}. */
     public static Guard epoch(long epoch) {
         return new Guard(JsonObject.of("epoch", epoch));
     }
 
     /**
-     * The session's turn is at least {@code from} and less than {@code next}. The turn starts at 0. If all guards hold, it becomes
-     * {@code next}, even if a step fails. This keeps transactions in order that are sent without waiting for each other.
+     * Holds if the session's turn, a sequence number, is at least {@code from} and less than {@code next}. The turn starts at 0. If all
+     * guards hold, it becomes {@code next}, even if a step fails. This keeps transactions in order that are sent without waiting for each
+     * other.
      */
     public static Guard turn(long from, long next) {
         return new Guard(JsonObject.of("from", from, "turn", next));

@@ -2,11 +2,11 @@ package io.lockservice.client.txn;
 
 /** When the cell deletes a file that {@link Step#create} has made. */
 public enum Lifetime {
-    /** Never. */
+    /** The cell never deletes the file by itself. */
     PERMANENT("permanent"),
-    /** When the session that commits the transaction has ended: the file is ephemeral. */
+    /** The cell deletes the file when the session that commits the transaction has ended: the file is ephemeral. */
     SESSION("session"),
-    /** A while after its last child was deleted. */
+    /** The cell deletes the file a while after its last child was deleted. */
     UNTIL_EMPTY("until-empty");
 
     final String label;

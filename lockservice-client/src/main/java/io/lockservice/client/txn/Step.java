@@ -54,7 +54,7 @@ public final class Step<T> {
 
     /** Deletes a node. Fails with {@code no-such-node}, or with {@code not-empty} if the node has children. */
     public static Step<Void> delete(String name) {
-        return done(json("delete", name));
+        return withoutResult(json("delete", name));
     }
 
     /** Creates a directory in one that exists. Fails with {@code node-exists} if the name is taken. */
@@ -93,36 +93,40 @@ public final class Step<T> {
 
     /** Same as {@link #update(String, byte[])}, and sets these attributes. An empty value removes its attribute. */
     public static Step<Stat> update(String name, byte[] content, Map<String, String> attributes) {
-        return withStat(with(attributes, json("update", name, content)));
+        return withStat(addAttributes(attributes, json("update", name, content)));
     }
 
     /** Sets attributes of a node that exists. An empty value removes its attribute. */
     public static Step<Stat> updateAttributes(String name, Map<String, String> attributes) {
-        return withStat(with(attributes, json("update", name)));
+        return withStat(addAttributes(attributes, json("update", name)));
     }
 
     /** Fails with {@code no-such-node} unless the node exists. */
     public static Step<Void> expectExists(String name) {
-        return done(json("expect", name));
+        return withoutResult(json("expect", name));
     }
 
-    /** Fails with {@code generation-mismatch} unless the node's ledger counts so many writes of the content. */
+    /** Fails with {@code generation-mismatch} unless the node's ledger counts exactly this many writes of the content. */
     public static Step<Void> expectContentWrites(String name, long writes) {
-        return done(json("expect", name).put("contentWrites", writes));
+        return withoutResult(json("expect", name).put("contentWrites", writes));
     }
 
-    /** Fails with {@code generation-mismatch} unless the node's ledger counts so many writes of attributes alone. */
+    /** Fails with {@code generation-mismatch} unless the node's ledger counts exactly this many writes of attributes alone. */
     public static Step<Void> expectAttributeWrites(String name, long writes) {
-        return done(json("expect", name).put("attributeWrites", writes));
-    }
-
-    /** Fails with {@code generation-mismatch} if the node has this attribute, and none of its words is in {@code oneOf}. */
-    public static Step<Void> expectAttribute(String name, String attribute, List<String> oneOf) {
-        return done(json("expect", name).put("attribute", attribute).put("oneOf", new JsonArray(List.copyOf(oneOf))));
+        return withoutResult(json("expect", name).put("attributeWrites", writes));
     }
 
     /**
-     * Acquires a lock for the session as a whole, past its local queue. For recipes.
+     * Fails with {@code generation-mismatch} if the node has this attribute, and none of the space-separated words in its value is in
+     * {@code oneOf}.
+     */
+    public static Step<Void> expectAttribute(String name, String attribute, List<String> oneOf) {
+        return withoutResult(
+                json("expect", name).put("attribute", attribute).put("oneOf", new JsonArray(List.copyOf(oneOf))));
+    }
+
+    /**
+     * Acquires a lock directly in the cell, bypassing the client's queue of the session's own requests. For recipes.
      *
      * @hidden
      */
@@ -136,7 +140,7 @@ public final class Step<T> {
      * @hidden
      */
     public static Step<Void> releaseInCell(String name) {
-        return done(json("release", name));
+        return withoutResult(json("release", name));
     }
 
     /**
@@ -154,7 +158,7 @@ public final class Step<T> {
     }
 
     /**
-     * Null for a step that the cell executes as it is.
+     * Returns the committer that must execute this step; null for a step that is sent to the cell unchanged.
      *
      * @hidden
      */
@@ -175,10 +179,10 @@ public final class Step<T> {
     }
 
     private static JsonObject creation(String name, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
-        return with(attributes, json("create", name, content).put("lifetime", lifetime.label));
+        return addAttributes(attributes, json("create", name, content).put("lifetime", lifetime.label));
     }
 
-    private static JsonObject with(Map<String, String> attributes, JsonObject json) {
+    private static JsonObject addAttributes(Map<String, String> attributes, JsonObject json) {
         return attributes.isEmpty() ? json : json.put("attributes", new JsonObject(new TreeMap<>(attributes)));
     }
 
@@ -186,7 +190,7 @@ public final class Step<T> {
         return new Step<>(json, Step::stat, null);
     }
 
-    private static Step<Void> done(JsonObject json) {
+    private static Step<Void> withoutResult(JsonObject json) {
         return new Step<>(json, result -> null, null);
     }
 

@@ -41,17 +41,17 @@ public final class Transaction {
     private final List<Guard> guards;
     private final List<Step<?>> then;
     private final List<Step<?>> otherwise;
-    private final @Nullable OutcomeUnknownException unknown;
+    private final @Nullable OutcomeUnknownException unknownOutcome;
 
     private Transaction(
             List<Guard> guards,
             List<Step<?>> then,
             List<Step<?>> otherwise,
-            @Nullable OutcomeUnknownException unknown) {
+            @Nullable OutcomeUnknownException unknownOutcome) {
         this.guards = guards;
         this.then = then;
         this.otherwise = otherwise;
-        this.unknown = unknown;
+        this.unknownOutcome = unknownOutcome;
     }
 
     /** A transaction with these guards, and no steps yet. */
@@ -81,7 +81,7 @@ public final class Transaction {
 
     /** Same as {@link #then(Step...)}. */
     public Transaction then(List<? extends Step<?>> steps) {
-        return new Transaction(guards, joined(then, steps), otherwise, unknown);
+        return new Transaction(guards, joined(then, steps), otherwise, unknownOutcome);
     }
 
     /** Adds steps for the case that a guard does not hold. */
@@ -91,12 +91,12 @@ public final class Transaction {
 
     /** Same as {@link #otherwise(Step...)}. */
     public Transaction otherwise(List<? extends Step<?>> steps) {
-        return new Transaction(guards, then, joined(otherwise, steps), unknown);
+        return new Transaction(guards, then, joined(otherwise, steps), unknownOutcome);
     }
 
     /**
-     * The same transaction again, to find out whether it was executed: see {@link Operation#settling}. Commit it with the same
-     * session or client as before.
+     * Returns a repeat of this transaction, which finds out whether the first commit was executed: see {@link Operation#settling}. Commit
+     * it with the same session or client as before.
      *
      * @throws IllegalStateException if it has steps for locks, because the client has released those locks by now
      */
@@ -115,7 +115,7 @@ public final class Transaction {
      */
     public Pending<TransactionResult> commit(LockServiceClient client) {
         return committer().isEmpty()
-                ? client.call(call()).map(result -> noted(result, client))
+                ? client.call(call()).map(result -> recordRefusedFences(result, client))
                 : Pending.failed(new LockServiceException(
                         ProblemCode.SESSION_REQUIRED.label(), "locks belong to a session; commit this with one"));
     }
@@ -129,11 +129,14 @@ public final class Transaction {
         return committer()
                 .map(each -> each.commit(this, session))
                 .orElseGet(() -> session.call(call()))
-                .map(result -> noted(result, session.client()));
+                .map(result -> recordRefusedFences(result, session.client()));
     }
 
-    /** The cell does not say which guard has failed, so the program has to reckon with the loss of each lock that one names. */
-    private TransactionResult noted(TransactionResult result, LockServiceClient client) {
+    /**
+     * If a guard has failed, records the sequencers of all guards as refused. The cell does not say which guard failed, so the program must
+     * assume that any of those locks may be lost.
+     */
+    private TransactionResult recordRefusedFences(TransactionResult result, LockServiceClient client) {
         if (!result.succeeded()) {
             guards.stream()
                     .filter(guard -> guard.json.containsKey("sequencer"))
@@ -143,7 +146,7 @@ public final class Transaction {
     }
 
     /**
-     * The request. No step may have a {@link Committer}.
+     * Builds the HTTP call of this transaction. No step may have a {@link Committer}.
      *
      * @hidden
      */
@@ -154,7 +157,7 @@ public final class Transaction {
         put(body, "else", otherwise.stream().map(each -> each.json));
         boolean writes = guards.stream().anyMatch(Guard::writes)
                 || joined(then, otherwise).stream().anyMatch(Step::writes);
-        OutcomeUnknownException earlier = unknown;
+        OutcomeUnknownException earlier = unknownOutcome;
         return NodeApi.runTransaction(body, writes)
                 .with(operation -> earlier == null ? operation : operation.settling(earlier))
                 .raw()
@@ -171,7 +174,7 @@ public final class Transaction {
     }
 
     /**
-     * The same guards, with any number of steps in the place of each one.
+     * Returns a copy in which each step is replaced by the steps that {@code replacement} returns for it.
      *
      * @hidden
      */
@@ -180,7 +183,7 @@ public final class Transaction {
                 guards,
                 then.stream().flatMap(replacement).toList(),
                 otherwise.stream().flatMap(replacement).toList(),
-                unknown);
+                unknownOutcome);
     }
 
     private Optional<Committer> committer() {

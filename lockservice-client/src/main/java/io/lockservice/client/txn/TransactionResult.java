@@ -22,7 +22,7 @@ public final class TransactionResult {
         this.results = results;
     }
 
-    /** {@code steps} is the list that the cell has executed. */
+    /** Builds the result from the cell's reply. {@code steps} is the list that the cell has executed. */
     static TransactionResult of(Raw<NodeApi.Outcome> reply, List<Step<?>> steps) {
         List<NodeApi.Result> all = reply.value().results();
         if (all.size() != steps.size()) {
@@ -42,7 +42,7 @@ public final class TransactionResult {
     }
 
     /**
-     * The result of a step. If the step was in its list twice, that of the second time.
+     * Returns the result of a step. If the step was in its list more than once, this is its last result.
      *
      * @throws IllegalArgumentException if the step is not in the list that was executed
      */

@@ -36,7 +36,7 @@ public final class ElectedVerticle {
     /** Key of the leadership's sequencer in the verticle's configuration; the value is a string. */
     public static final String SEQUENCER = "lockservice.sequencer";
 
-    private static final long GOODBYE_MS = 5_000;
+    private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
 
     private final Vertx vertx;
     private final LeaderElection election;
@@ -134,8 +134,8 @@ public final class ElectedVerticle {
     private Future<Void> end(Vertx closing) {
         deployments.abandonDeployment();
         Promise<Void> ended = Promise.promise();
-        long timer =
-                closing.setTimer(GOODBYE_MS, late -> deployments.idle().onComplete(stopped -> ended.tryComplete()));
+        long timer = closing.setTimer(
+                SHUTDOWN_TIMEOUT_MS, late -> deployments.idle().onComplete(stopped -> ended.tryComplete()));
         election.shutdown().onComplete(down -> {
             closing.cancelTimer(timer);
             ended.tryComplete();

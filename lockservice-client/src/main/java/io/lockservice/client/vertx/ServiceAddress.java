@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param moreTags the instances must have all of these too
  */
 public record ServiceAddress(String service, @Nullable String tag, List<String> moreTags) implements SocketAddress {
-    /** Vert.x 5.0 lacks this class. It names the instance in {@code Host} by itself, unless the address has a host. */
+    /**
+     * Whether {@link #host} must return the service's name, as from Vert.x 5.1 on. Vert.x 5.0, which lacks {@code HttpClientConfig}, puts
+     * the instance into {@code Host} by itself if the address has no host.
+     */
     private static final boolean NEEDS_HOST = RequestOptions.class.getResource("HttpClientConfig.class") != null;
 
-    /** Has no host, so TLS checks the certificate of an instance against the address of that instance. */
+    /** A service address that has no host, so that TLS checks an instance's certificate against the instance's own address. */
     record WithoutHost(ServiceAddress address) implements Address {}
 
     /** Copies the tags. */
@@ -52,8 +55,8 @@ public record ServiceAddress(String service, @Nullable String tag, List<String> 
     /**
      * Returns options for a request to this address, with the name of the service as the header {@code Host}.
      *
-     * <p>TLS then checks an instance's certificate against its address. With {@code setServer} instead, both depend on the version of
-     * Vert.x.
+     * <p>TLS then checks an instance's certificate against its address. With {@code setServer} instead, the header and the check depend on
+     * the version of Vert.x.
      */
     public RequestOptions request() {
         return new RequestOptions().setServer(new WithoutHost(this)).putHeader(HttpHeaders.HOST, service);

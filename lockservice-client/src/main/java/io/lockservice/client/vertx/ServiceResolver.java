@@ -63,36 +63,36 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
     private static final class State<E> {
         private final Service service;
         private final ServiceAddress address;
-        private final EndpointBuilder<E, ServiceInstance> empty;
-        private volatile @Nullable Built<E> built;
+        private final EndpointBuilder<E, ServiceInstance> emptyBuilder;
+        private volatile @Nullable BuiltEndpoint<E> lastBuilt;
 
-        State(Service service, ServiceAddress address, EndpointBuilder<E, ServiceInstance> empty) {
+        State(Service service, ServiceAddress address, EndpointBuilder<E, ServiceInstance> emptyBuilder) {
             this.service = service;
             this.address = address;
-            this.empty = empty;
+            this.emptyBuilder = emptyBuilder;
         }
 
         /** Returns the same endpoint until the instances change, because the load balancer keeps its state there. */
         E endpoint() {
-            List<ServiceInstance> now = service.instances();
-            Built<E> last = built;
-            if (last != null && last.of.equals(now)) {
+            List<ServiceInstance> currentInstances = service.instances();
+            BuiltEndpoint<E> last = lastBuilt;
+            if (last != null && last.of.equals(currentInstances)) {
                 return last.endpoint;
             }
             String tag = address.tag();
-            EndpointBuilder<E, ServiceInstance> builder = empty;
-            for (ServiceInstance each : now) {
+            EndpointBuilder<E, ServiceInstance> builder = emptyBuilder;
+            for (ServiceInstance each : currentInstances) {
                 if ((tag == null || each.tags().contains(tag)) && each.tags().containsAll(address.moreTags())) {
                     builder = builder.addServer(each, each.id());
                 }
             }
-            Built<E> next = new Built<>(now, builder.build());
-            built = next;
+            BuiltEndpoint<E> next = new BuiltEndpoint<>(currentInstances, builder.build());
+            lastBuilt = next;
             return next.endpoint;
         }
     }
 
-    private record Built<E>(List<ServiceInstance> of, E endpoint) {}
+    private record BuiltEndpoint<E>(List<ServiceInstance> of, E endpoint) {}
 
     private static final class Resolver<E> implements EndpointResolver<ServiceAddress, ServiceInstance, State<E>, E> {
         private final NameRegistry registry;
@@ -111,7 +111,7 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
 
         @Override
         public SocketAddress addressOf(ServiceInstance server) {
-            // Vert.x copies this host into the request unchanged.
+            // Put an IPv6 address in brackets, because Vert.x copies this host into the request unchanged.
             return SocketAddress.inetSocketAddress(server.port(), HostPort.host(server.address()));
         }
 

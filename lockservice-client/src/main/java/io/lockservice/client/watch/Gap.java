@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision the watch continues after this revision
  * @param isOtherCell whether the cell was created again or restored from a backup. Then earlier revisions mean nothing in it
- * @param refusal the cell's {@code compacted}, if it has dropped the events
+ * @param refusal the cell's error {@code compacted} if the cell has dropped the events; otherwise null
  * @param cellId the id of the cell in which the watch continues; empty if it has none
  */
 public record Gap(

@@ -29,25 +29,26 @@ import org.jspecify.annotations.Nullable;
  * delays a writer. Thread-safe, and no method waits for the cell.
  *
  * <p>The copy goes from one state that the cell has had to a later one, so the changes of a transaction appear together. It may skip
- * states. While the cell cannot be reached, it keeps the last one. If events are lost, it loads the tree again and reports the
- * differences.
+ * states. While the cell cannot be reached, it keeps the last one. If events are lost, it loads the tree again and reports the differences.
  *
- * <p>Names have the cell's name as the root was given, such as {@code local}. A directory has empty content. A stat is that of the
- * node's own last event, so {@code childCount} and {@code childGeneration} may be outdated.
+ * <p>Names spell the cell as the given root does, such as {@code local}. A directory has empty content. A stat is that of the node's own
+ * last event, so {@code childCount} and {@code childGeneration} may be outdated.
  *
- * <p>The tree is in the heap twice during a load. The copy stands still while it cannot keep up, because events keep no old contents.
- * It leaves out what the client may not read, and all below it. If the client may no longer read the root, the copy keeps its last
- * state, and listeners get {@code interrupted}.
+ * <p>The tree is in the heap twice during a load. The copy is not updated while files change faster than it can read them, because events
+ * keep no old contents. It leaves out what the client may not read, and all below it. If the client may no longer read the root, the copy
+ * keeps its last state, and listeners get {@code interrupted}.
  *
- * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait meanwhile. It loads
- * on average at most 10 kB/s, so 100,000 small files reload only about every 70 minutes. The leader answers these loads, so
- * 1,000 copies can cost it 10 MB/s.
+ * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait meanwhile. It loads on
+ * average at most 10 kB/s, so 100,000 small files reload only about every 70 minutes. The leader answers these loads, so 1,000 copies can
+ * cost it 10 MB/s.
  */
 public final class TreeCache implements AutoCloseable {
-    /** A change of the client's rights may have no event that the client sees. Only another load shows it. */
+    /**
+     * The shortest interval between periodic reloads. Only a reload shows a change of the client's permissions that has no visible event.
+     */
     private static final long RELOAD_MS = 60_000;
 
-    /** A large tree is loaded less often, so that loads take no more than this on average. */
+    /** The average rate that periodic reloads must not exceed. A large tree is therefore reloaded less often. */
     private static final long RELOAD_BYTES_PER_MS = 10;
 
     private final Loop loop;
@@ -55,26 +56,27 @@ public final class TreeCache implements AutoCloseable {
     private final Feed feed;
     private final Listeners<TreeListener> listeners;
 
-    /** Only the loop changes it, while it holds this map's monitor. */
+    /** The cached nodes by name. Only the loop changes this map, while it holds the map's monitor. */
     private final NavigableMap<String, Contents> nodes = new TreeMap<>();
 
     private volatile long revision = -1;
 
-    /** Null while the tree has to be loaded. */
+    /** The changes that are collected for the next update; null while the tree has to be loaded. */
     private @Nullable PendingTreeState pendingState;
 
-    private long reloadNanos;
+    private long nextReloadNanos;
     private boolean isOtherCell;
 
     private TreeCache(LockServiceClient client, String root, WatchOptions options) {
         this.loop = client.loop();
         this.root = root;
         this.listeners = new Listeners<>("a listener of the copy of " + root);
-        this.feed = new Feed(client, root, options, listeners, this::take);
+        this.feed = new Feed(client, root, options, listeners, this::applyBatch);
     }
 
     /**
-     * A copy that is empty before {@link #start}. The root need not exist. Listeners run on the client's event loop, and must not block.
+     * Creates a cache, which is empty until {@link #start}. The root need not exist. Listeners run on the client's event loop, and must not
+     * block.
      *
      * @throws IllegalArgumentException if {@code root} is not the name of a node
      */
@@ -82,7 +84,7 @@ public final class TreeCache implements AutoCloseable {
         return new TreeCache(client, root, WatchOptions.tree());
     }
 
-    /** The same with listeners that run on {@code executor}, where they may block. */
+    /** Same as {@link #of(LockServiceClient, String)}, but listeners run on {@code executor}, where they may block. */
     public static TreeCache of(LockServiceClient client, String root, Executor executor) {
         return new TreeCache(client, root, WatchOptions.tree().withExecutor(executor));
     }
@@ -101,8 +103,8 @@ public final class TreeCache implements AutoCloseable {
     /**
      * Starts the copy, unless it runs already.
      *
-     * @return succeeds once the tree is loaded. Fails with the next attempt that fails before that. The copy then keeps trying until it
-     *     is closed, and you may call this method again
+     * @return succeeds once the tree is loaded. Fails if an attempt to load it fails first. The copy then keeps trying until it is closed,
+     *     and you may call this method again
      */
     public Future<Void> start() {
         return feed.start();
@@ -150,7 +152,7 @@ public final class TreeCache implements AutoCloseable {
         }
     }
 
-    /** A revision at which the cell was like the copy; -1 before the first load. */
+    /** Returns a revision at which the cell's tree was equal to this copy; -1 before the first load. */
     public long revision() {
         return revision;
     }
@@ -166,7 +168,7 @@ public final class TreeCache implements AutoCloseable {
         feed.close();
     }
 
-    private Future<Void> take(Feed.Batch batch) {
+    private Future<Void> applyBatch(Feed.Batch batch) {
         Gap gap = batch.gap();
         isOtherCell |= gap != null && gap.isOtherCell() && revision >= 0;
         PendingTreeState next = pendingState;
@@ -177,33 +179,40 @@ public final class TreeCache implements AutoCloseable {
             feed.hurry();
             return Future.succeededFuture();
         }
-        boolean isDue = loop.nanoTime() - reloadNanos >= 0;
+        boolean isDue = loop.nanoTime() - nextReloadNanos >= 0;
         if (next.lacksContent()) {
-            // Without further events, the client may no longer see the one that has the content.
+            // Reload if no further event came, because the client may no longer be allowed to see the event with the
+            // content.
             return batch.events().isEmpty() || isDue ? load() : Future.succeededFuture();
         }
-        return publish(next, batch.revision()).compose(told -> isDue ? load() : Future.succeededFuture());
+        return publish(next, batch.revision()).compose(notified -> isDue ? load() : Future.succeededFuture());
     }
 
-    private Future<Void> publish(PendingTreeState next, long at) {
+    private Future<Void> publish(PendingTreeState next, long batchRevision) {
         TreeUpdate update;
         synchronized (nodes) {
-            update =
-                    new TreeUpdate(isOtherCell ? at : Math.max(revision, at), next.commit(), revision < 0, isOtherCell);
+            update = new TreeUpdate(
+                    isOtherCell ? batchRevision : Math.max(revision, batchRevision),
+                    next.commit(),
+                    revision < 0,
+                    isOtherCell);
             revision = update.revision();
         }
         pendingState = new PendingTreeState(root, nodes, false);
         isOtherCell = false;
-        boolean isNews =
+        boolean shouldNotify =
                 update.isFirst() || update.isOtherCell() || !update.changes().isEmpty();
-        Future<Void> told = isNews
+        Future<Void> notified = shouldNotify
                 ? feed.inListenersThread(() -> feed.tell(listeners, listener -> listener.changed(update)))
                 : Future.succeededFuture();
         feed.ready();
-        return told;
+        return notified;
     }
 
-    /** The next batch completes the load. It also shows that the pages came from the cell whose events the feed has. */
+    /**
+     * Reads the whole tree into a new pending state. That state is published only after a later batch of events, which also confirms that
+     * the pages and the events come from the same cell.
+     */
     private Future<Void> load() {
         pendingState = null;
         PendingTreeState loading = new PendingTreeState(root, nodes, true);
@@ -214,7 +223,7 @@ public final class TreeCache implements AutoCloseable {
                     return top.value().stat().childCount() == 0 ? Future.succeededFuture() : loadDescendants(loading);
                 })
                 .recover(failure -> {
-                    Response refusal = failure instanceof LockServiceException said ? said.response() : null;
+                    Response refusal = failure instanceof LockServiceException exception ? exception.response() : null;
                     if (refusal == null || !Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)) {
                         return Future.failedFuture(failure);
                     }
@@ -224,7 +233,7 @@ public final class TreeCache implements AutoCloseable {
                 .map(loaded -> {
                     pendingState = loading;
                     long reloadMs = Math.max(RELOAD_MS, loading.loadedBytes() / RELOAD_BYTES_PER_MS);
-                    reloadNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);
+                    nextReloadNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);
                     feed.hurry();
                     return null;
                 });

@@ -19,7 +19,7 @@ public final class Watch implements AutoCloseable {
     private Watch(LockServiceClient client, String name, WatchOptions options, WatchListener listener) {
         listeners = new Listeners<>("the listener of the watch of " + name);
         listeners.add(Objects.requireNonNull(listener));
-        feed = new Feed(client, name, options, listeners, this::take);
+        feed = new Feed(client, name, options, listeners, this::deliverBatch);
     }
 
     /**
@@ -34,8 +34,8 @@ public final class Watch implements AutoCloseable {
     /**
      * Starts the watch, unless it runs already.
      *
-     * @return succeeds once the watch is sure to report every later change. Fails with the next attempt that fails before that. The
-     *     watch then keeps trying until it is closed, and you may call this method again
+     * @return succeeds once the watch is sure to report every later change. Fails if a request to the cell fails first. The watch then
+     *     keeps trying until it is closed, and you may call this method again
      */
     public Future<Void> start() {
         return feed.start();
@@ -52,7 +52,7 @@ public final class Watch implements AutoCloseable {
         feed.close();
     }
 
-    private Future<Void> take(Feed.Batch batch) {
+    private Future<Void> deliverBatch(Feed.Batch batch) {
         feed.ready();
         Gap gap = batch.gap();
         List<WatchEvent> events = batch.events();

@@ -10,38 +10,45 @@ import org.jspecify.annotations.Nullable;
 
 /** One event of the cell. Immutable. */
 public final class WatchEvent {
-    private final EventApi.Event sent;
-    private final String watched;
+    private final EventApi.Event rawEvent;
+    private final String watchedName;
     private final String cellId;
     private final Event.@Nullable Type type;
     private final @Nullable Content content;
 
     private WatchEvent(
-            EventApi.Event sent, String watched, String cellId, Event.@Nullable Type type, @Nullable Content content) {
-        this.sent = sent;
-        this.watched = watched;
+            EventApi.Event rawEvent,
+            String watchedName,
+            String cellId,
+            Event.@Nullable Type type,
+            @Nullable Content content) {
+        this.rawEvent = rawEvent;
+        this.watchedName = watchedName;
         this.cellId = cellId;
         this.type = type;
         this.content = content;
     }
 
-    /** Null if only a newer cell has this type, unless the options ask for such events. */
-    static @Nullable WatchEvent of(EventApi.Event sent, String watched, String cellId, WatchOptions options) {
+    /**
+     * Converts an event from the cell. Returns null if this client does not know the event's type, unless the options ask for unknown
+     * types.
+     */
+    static @Nullable WatchEvent of(EventApi.Event rawEvent, String watchedName, String cellId, WatchOptions options) {
         for (Event.Type type : Event.Type.values()) {
-            if (type.label().equals(sent.type())) {
-                return new WatchEvent(sent, watched, cellId, type, sent.content());
+            if (type.label().equals(rawEvent.type())) {
+                return new WatchEvent(rawEvent, watchedName, cellId, type, rawEvent.content());
             }
         }
-        return options.hasUnknownTypes ? new WatchEvent(sent, watched, cellId, null, null) : null;
+        return options.hasUnknownTypes ? new WatchEvent(rawEvent, watchedName, cellId, null, null) : null;
     }
 
     WatchEvent with(@Nullable Content read) {
-        return new WatchEvent(sent, watched, cellId, type, read);
+        return new WatchEvent(rawEvent, watchedName, cellId, type, read);
     }
 
     /** The revision of the change. */
     public long revision() {
-        return sent.revision();
+        return rawEvent.revision();
     }
 
     /** The id of the cell; empty if it has none. Store it with the revision, for {@link WatchOptions#since(long, String)}. */
@@ -54,19 +61,26 @@ public final class WatchEvent {
         return Objects.requireNonNull(type);
     }
 
-    /** The node, with the cell's real name. Empty if a session has expired. To compare it, use {@link #nameAsWatched}. */
+    /**
+     * The node's name, with the cell's real name; empty for the expiry of a session. To compare it with the name that you watch, use
+     * {@link #nameAsWatched}.
+     */
     public String name() {
-        return sent.name();
+        return rawEvent.name();
     }
 
-    /** {@link #name}, but with the cell's name as the watch was given it, such as {@code local}. A {@link TreeCache} has these names. */
+    /**
+     * Same as {@link #name}, but the cell is spelled as in the watched name, such as {@code local}. A {@link TreeCache} has these names.
+     */
     public String nameAsWatched() {
-        return name().isEmpty() ? "" : PendingTreeState.spelledLike(watched, name());
+        return name().isEmpty() ? "" : PendingTreeState.spelledLike(watchedName, name());
     }
 
-    /** The node as it was at the end of this revision. If it was gone by then: null, or the last stat of a node with a ledger. */
+    /**
+     * The node as it was at the end of this revision. If the node was deleted by then, this is null, or its last stat if it had a ledger.
+     */
     public @Nullable Stat stat() {
-        return sent.stat();
+        return rawEvent.stat();
     }
 
     /**
@@ -84,17 +98,17 @@ public final class WatchEvent {
 
     /** The session that has got, lost or requested the lock, or that has expired. Otherwise empty. */
     public String session() {
-        return sent.session();
+        return rawEvent.session();
     }
 
     /** The token of the grant, or 0. */
     public long token() {
-        return sent.token();
+        return rawEvent.token();
     }
 
     /** Who has caused the event. Empty if the cell did. */
     public String principal() {
-        return sent.principal();
+        return rawEvent.principal();
     }
 
     /**
@@ -103,11 +117,11 @@ public final class WatchEvent {
      * @hidden
      */
     public EventApi.Event sent() {
-        return sent;
+        return rawEvent;
     }
 
     @Override
     public String toString() {
-        return sent.revision() + "-" + sent.index() + " " + sent.type() + " " + sent.name();
+        return rawEvent.revision() + "-" + rawEvent.index() + " " + rawEvent.type() + " " + rawEvent.name();
     }
 }

@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Watch} reports, and where. Immutable. */
+/** The options of a {@link Watch}: which events it reports, and on which thread. Immutable. */
 public final class WatchOptions {
     final boolean isRecursive;
     final boolean hasContent;
@@ -29,27 +29,27 @@ public final class WatchOptions {
         this.executor = executor;
     }
 
-    /** The events of a file, or of a directory and its direct children. */
+    /** Returns options for the events of a file, or of a directory and its direct children. */
     public static WatchOptions node() {
         return new WatchOptions(false, true, false, null, "", null);
     }
 
-    /** The events of a node and of everything below it. */
+    /** Returns options for the events of a node and of everything below it. */
     public static WatchOptions tree() {
         return new WatchOptions(true, true, false, null, "", null);
     }
 
     /**
-     * Begins after this revision, and not at the start of the watch. A revision that the cell has not reached is reported as a {@link Gap}.
-     * For a stored position, use {@link #since(long, String)}.
+     * Returns a copy that reports the events after this revision, instead of those after the start of the watch. A revision that the cell
+     * has not reached is reported as a {@link Gap}. For a stored position, use {@link #since(long, String)}.
      */
     public WatchOptions since(long revision) {
         return since(revision, "");
     }
 
     /**
-     * Begins after this revision of the cell with this id, as a {@link WatchEvent} or a {@link Gap} tells them. In another cell the watch
-     * reports a gap, also if that cell has passed the revision. An empty id fits every cell.
+     * Returns a copy that resumes after a stored position: the revision and the cell id of a {@link WatchEvent} or a {@link Gap}. If the
+     * cell now has another id, the watch reports a gap, even if that cell has passed the revision. An empty id matches every cell.
      */
     public WatchOptions since(long revision, String cellId) {
         if (revision < 0) {
@@ -58,21 +58,21 @@ public final class WatchOptions {
         return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, revision, Checked.cellId(cellId), executor);
     }
 
-    /** Events come without the contents of files. */
+    /** Returns a copy whose events leave out the contents of files. */
     public WatchOptions withoutContent() {
         return new WatchOptions(isRecursive, false, hasUnknownTypes, since, cellId, executor);
     }
 
     /**
-     * The listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not. The executor is
-     * never called on the loop, so it too may block, or run the listener on the thread that calls it.
+     * Returns a copy whose listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not
+     * block. The executor is never called on the loop, so it too may block, or run the listener on the thread that calls it.
      */
     public WatchOptions withExecutor(Executor value) {
         return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, since, cellId, Objects.requireNonNull(value));
     }
 
     /**
-     * Also reports the events whose type only a newer cell has. Of those, use only {@link WatchEvent#sent}.
+     * Returns a copy that also reports events whose type this client does not know. On such an event, call only {@link WatchEvent#sent}.
      *
      * @hidden
      */

@@ -94,7 +94,7 @@ class GroupMembershipTest extends CellTest {
         TestCell.await(group().join(member, "a", Buffer.buffer("1")));
         TestCell.await(Handle.open(session(12_000), GROUP + "/a", OpenOptions.reading())
                 .future());
-        new MemberWatch(group(), client(), new Told(), 50).begun();
+        new MemberWatch(group(), client(), new Told(), 50).start();
         assertEquals("+a=1", next(told));
         TestCell.await(member.shutdown());
         assertEquals("-a=1", next(told));

@@ -42,7 +42,8 @@ class MomentsMutantsTest {
 
     @Test
     void aCopyThatShowsAFileWithoutItsContentIsFound() throws Exception {
-        MutantLoader mutant = new MutantLoader(directory, "watch/PendingTreeState", "return !lacking.isEmpty();", "return false;");
+        MutantLoader mutant =
+                new MutantLoader(directory, "watch/PendingTreeState", "return !lacking.isEmpty();", "return false;");
 
         assertThat(firstFault(mutant, "searchWatches")).containsPattern("a copy has");
     }

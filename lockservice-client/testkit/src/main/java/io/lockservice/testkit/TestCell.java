@@ -23,7 +23,7 @@ public interface TestCell extends AutoCloseable {
         return builder().start();
     }
 
-    /** Begins a cell with other settings. */
+    /** Returns a builder for a cell with other settings. */
     static Builder builder() {
         return new Builder();
     }
@@ -42,7 +42,7 @@ public interface TestCell extends AutoCloseable {
     /** Returns the client with this name, and creates it at the first call. It has a lease of 12 s, and is closed with the cell. */
     LockService client(String name);
 
-    /** Same as {@link #client(String)}, with another lease. It counts only at the first call. */
+    /** Same as {@link #client(String)}, with another lease. The lease is ignored if the client already exists. */
     LockService client(String name, Duration lease);
 
     /**
@@ -133,13 +133,16 @@ public interface TestCell extends AutoCloseable {
             return this;
         }
 
-        /** Whether the cell has TLS, and refuses callers without a certificate; default false. The name {@code operator} may do all. */
+        /**
+         * Whether the cell has TLS, and refuses callers without a certificate; default false. The client named {@code operator} has all
+         * permissions.
+         */
         public Builder secured(boolean value) {
             isSecured = value;
             return this;
         }
 
-        /** Sets a number of the cell's configuration, such as {@code files.maxContentBytes}. */
+        /** Sets a numeric key of the cell's configuration, such as {@code files.maxContentBytes}. */
         public Builder setting(String key, long value) {
             settings.put(key, value);
             return this;

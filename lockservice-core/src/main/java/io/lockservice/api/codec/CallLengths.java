@@ -5,12 +5,12 @@ import io.lockservice.wire.WireWriter;
 
 /** Measures calls without encoding them. Not thread-safe. */
 public final class CallLengths {
-    private final WireWriter measure = WireWriter.measuring();
+    private final WireWriter measuringWriter = WireWriter.measuring();
 
     /** The encoded length of a call in bytes. An open call uses about as much heap. */
     public int of(ClientCall call) {
-        measure.clear();
-        RequestCodec.write(measure, call);
-        return measure.length();
+        measuringWriter.clear();
+        RequestCodec.write(measuringWriter, call);
+        return measuringWriter.length();
     }
 }

@@ -14,10 +14,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Fields of general types: names, lists, maps, optional values. */
+/** Encodes and decodes fields of general types: names, lists, maps, optional values. */
 public final class Fields {
     /** Maximum initial capacity of a list, so that a damaged count cannot allocate much memory. */
-    private static final int FIRST_ELEMENTS = 64;
+    private static final int MAX_INITIAL_CAPACITY = 64;
 
     private Fields() {}
 
@@ -26,11 +26,11 @@ public final class Fields {
         return new WireException("unknown " + what + ": " + tag);
     }
 
-    /** Reads the format byte. Throws if it is not {@code known}. */
-    public static void expectFormat(WireReader in, int known) {
+    /** Reads the format byte. Throws if it is not {@code expectedFormat}. */
+    public static void expectFormat(WireReader in, int expectedFormat) {
         int format = in.tag();
-        if (format != known) {
-            throw new WireException("format " + format + " is not the known format " + known);
+        if (format != expectedFormat) {
+            throw new WireException("format " + format + " is not the known format " + expectedFormat);
         }
     }
 
@@ -60,13 +60,13 @@ public final class Fields {
         }
     }
 
-    /** See {@link #list(WireWriter, List, BiConsumer)}. */
+    /** Reads what {@link #list(WireWriter, List, BiConsumer)} has written. */
     public static <T> List<T> list(WireReader in, Function<WireReader, T> element) {
         int count = in.count();
         if (count == 0) {
             return List.of();
         }
-        List<T> list = new ArrayList<>(Math.min(count, FIRST_ELEMENTS));
+        List<T> list = new ArrayList<>(Math.min(count, MAX_INITIAL_CAPACITY));
         for (int i = 0; i < count; i++) {
             list.add(element.apply(in));
         }
@@ -79,7 +79,7 @@ public final class Fields {
         map.forEach((key, value) -> out.text(key).text(value));
     }
 
-    /** See {@link #map(WireWriter, Map)}; keeps the order. */
+    /** Reads what {@link #map(WireWriter, Map)} has written; keeps the order. */
     public static Map<String, String> map(WireReader in) {
         int count = in.count();
         Map<String, String> map = new LinkedHashMap<>();
@@ -99,7 +99,7 @@ public final class Fields {
         }
     }
 
-    /** See {@link #optional(WireWriter, Object, BiConsumer)}. */
+    /** Reads what {@link #optional(WireWriter, Object, BiConsumer)} has written. */
     public static <T> @Nullable T optional(WireReader in, Function<WireReader, T> field) {
         return in.bool() ? field.apply(in) : null;
     }

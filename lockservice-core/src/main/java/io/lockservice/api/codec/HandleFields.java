@@ -10,7 +10,7 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 
-/** Fields for handles and for the events of sessions. Tags are part of the format: never reuse one. */
+/** Encodes and decodes handles and the events of sessions. Tags are part of the format: never reuse one. */
 public final class HandleFields {
     private HandleFields() {}
 
@@ -19,7 +19,7 @@ public final class HandleFields {
         out.text(handle.session()).text(handle.checkDigits());
     }
 
-    /** See {@link #id(WireWriter, HandleId)}. */
+    /** Reads what {@link #id(WireWriter, HandleId)} has written. */
     public static HandleId id(WireReader in) {
         return new HandleId(in.text(), in.text());
     }
@@ -35,7 +35,7 @@ public final class HandleFields {
                 });
     }
 
-    /** See {@link #mode(WireWriter, HandleMode)}. */
+    /** Reads what {@link #mode(WireWriter, HandleMode)} has written. */
     public static HandleMode mode(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
@@ -91,12 +91,12 @@ public final class HandleFields {
         }
     }
 
-    /** See {@link #event(WireWriter, SessionEvent)}. */
+    /** Reads what {@link #event(WireWriter, SessionEvent)} has written. */
     public static SessionEvent event(WireReader in) {
         return new SessionEvent(in.number(), notice(in));
     }
 
-    /** See {@link #notice(WireWriter, SessionEvent.Notice)}. */
+    /** Reads what {@link #notice(WireWriter, SessionEvent.Notice)} has written. */
     public static SessionEvent.Notice notice(WireReader in) {
         int tag = in.tag();
         return switch (tag) {

@@ -11,9 +11,9 @@ import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.List;
 
-/** The fields of the requests and replies about the history of files. */
+/** Encodes and decodes the fields of the requests and replies about the history of files. */
 public final class HistoryFields {
-    /** A constant is written as its place in its list. */
+    /** The kinds of changes in the order of their tags: each is encoded as its index in this list. */
     private static final List<FileVersion.Change> CHANGES =
             List.of(FileVersion.Change.CREATED, FileVersion.Change.WRITTEN, FileVersion.Change.DELETED);
 
@@ -31,7 +31,7 @@ public final class HistoryFields {
         out.number(rule.versions()).number(rule.keepMs());
     }
 
-    /** See {@link #rule(WireWriter, HistoryRule)}. */
+    /** Reads what {@link #rule(WireWriter, HistoryRule)} has written. */
     public static HistoryRule rule(WireReader in) {
         return new HistoryRule(Fields.name(in), in.smallNumber(), in.number());
     }
@@ -55,7 +55,7 @@ public final class HistoryFields {
     static FileVersion version(WireReader in) {
         return new FileVersion(
                 Fields.name(in),
-                oneOf(CHANGES, in),
+                readConstant(CHANGES, in),
                 Values.kind(in),
                 in.number(),
                 in.number(),
@@ -99,18 +99,18 @@ public final class HistoryFields {
     private static RollbackStep step(WireReader in) {
         return new RollbackStep(
                 Fields.name(in),
-                oneOf(ACTIONS, in),
+                readConstant(ACTIONS, in),
                 Values.kind(in),
                 in.number(),
                 Fields.<Condition.Version>optional(in, Values::version),
                 Fields.optional(in, Values::content));
     }
 
-    private static <T> T oneOf(List<T> all, WireReader in) {
-        int place = in.tag();
-        if (place >= all.size()) {
-            throw new WireException("unknown change of a file: " + place);
+    private static <T> T readConstant(List<T> all, WireReader in) {
+        int index = in.tag();
+        if (index >= all.size()) {
+            throw new WireException("unknown change of a file: " + index);
         }
-        return all.get(place);
+        return all.get(index);
     }
 }

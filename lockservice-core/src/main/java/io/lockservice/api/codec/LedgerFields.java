@@ -13,9 +13,9 @@ import io.lockservice.wire.WireWriter;
 import java.util.List;
 import java.util.Map;
 
-/** Ledgers, and the fields of the requests about them. */
+/** Encodes and decodes ledgers, and the requests that change or check them. */
 public final class LedgerFields {
-    /** A lifetime is written as its place in this list. */
+    /** The lifetimes in the order of their tags: each is encoded as its index in this list. */
     private static final List<Lifetime> LIFETIMES = List.of(Lifetime.PERMANENT, Lifetime.SESSION, Lifetime.UNTIL_EMPTY);
 
     private LedgerFields() {}
@@ -27,7 +27,7 @@ public final class LedgerFields {
         Fields.map(out.bool(ledger.untilEmpty()), ledger.attributes());
     }
 
-    /** See {@link #ledger(WireWriter, Ledger)}. */
+    /** Reads what {@link #ledger(WireWriter, Ledger)} has written. */
     public static Ledger ledger(WireReader in) {
         return new Ledger(in.number(), in.number(), in.number(), in.number(), in.number(), in.bool(), attributes(in));
     }

@@ -8,9 +8,9 @@ import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 
-/** Fields of problems. Codes are written as labels, so that new ones can be added anywhere in the enum. */
+/** Encodes and decodes problems. Codes are written as labels, so that new ones can be added anywhere in the enum. */
 final class ProblemFields {
-    private static final int IN_OPERATION = 9;
+    private static final int IN_OPERATION_TAG = 9;
 
     private ProblemFields() {}
 
@@ -37,7 +37,7 @@ final class ProblemFields {
             Fields.list(out.tag(6), delayed.tokens(), WireWriter::number);
             out.number(delayed.remainingMs());
         } else if (extras instanceof Problem.InOperation in) {
-            extras(out.tag(IN_OPERATION).number(in.index()), in.extras());
+            extras(out.tag(IN_OPERATION_TAG).number(in.index()), in.extras());
         } else if (extras instanceof Problem.Compacted compacted) {
             out.tag(8).number(compacted.oldestRevision());
         } else if (extras instanceof Problem.Owned owned) {
@@ -71,18 +71,21 @@ final class ProblemFields {
             case 6 -> new Problem.Delayed(Fields.list(in, WireReader::number), in.number());
             case 7 -> new Problem.Cycle(Fields.list(in, r -> new Problem.Waiting(r.text(), r.text(), r.text())));
             case 8 -> new Problem.Compacted(in.number());
-            case IN_OPERATION -> inOperation(in);
+            case IN_OPERATION_TAG -> readOperationExtras(in);
             case 10 -> new Problem.Owned(in.optionalText());
             case 11 -> new Problem.Quota(in.text());
             default -> throw Fields.unknown("problem extras", tag);
         };
     }
 
-    /** Looks at the inner tag first, because damaged or hostile input could nest operations until the stack overflows. */
-    private static Problem.Extras inOperation(WireReader in) {
+    /**
+     * Reads the extras of a failed operation of a transaction. Rejects a nested operation, because damaged or hostile input could otherwise
+     * overflow the stack.
+     */
+    private static Problem.Extras readOperationExtras(WireReader in) {
         int index = in.smallNumber();
         int tag = in.tag();
-        if (tag == IN_OPERATION) {
+        if (tag == IN_OPERATION_TAG) {
             throw new WireException("an operation within an operation");
         }
         return new Problem.InOperation(index, extras(in, tag));

@@ -14,8 +14,8 @@ import java.util.List;
 public final class ReplyCodec {
     private static final int FORMAT = 1;
 
-    private static final int TRANSACTED = 19;
-    private static final int CACHED = 22;
+    private static final int TRANSACTED_TAG = 19;
+    private static final int CACHED_TAG = 22;
 
     private ReplyCodec() {}
 
@@ -57,7 +57,7 @@ public final class ReplyCodec {
         write(out, answer.reply());
     }
 
-    /** See {@link #write(WireWriter, Answer)}. */
+    /** Reads what {@link #write(WireWriter, Answer)} has written. */
     public static Answer read(WireReader in) {
         long revision = in.number();
         long epoch = in.number();
@@ -82,7 +82,7 @@ public final class ReplyCodec {
                 out.number(kept.waitedMs());
             }
         } else if (reply instanceof Reply.Cached cached) {
-            write(out.tag(CACHED).bool(cached.cacheable()), cached.reply());
+            write(out.tag(CACHED_TAG).bool(cached.cacheable()), cached.reply());
         } else if (reply instanceof Reply.HandleOpened opened) {
             HandleFields.id(out.tag(21), opened.handle());
             Values.stat(out.bool(opened.created()), opened.stat());
@@ -107,7 +107,7 @@ public final class ReplyCodec {
             Values.sequencer(out.tag(13), sequencer.sequencer());
             Fields.optional(out, sequencer.reason(), Values::reason);
         } else if (reply instanceof Reply.Transacted transacted) {
-            Fields.list(out.tag(TRANSACTED).bool(transacted.succeeded()), transacted.results(), ReplyCodec::write);
+            Fields.list(out.tag(TRANSACTED_TAG).bool(transacted.succeeded()), transacted.results(), ReplyCodec::write);
         } else if (reply instanceof Reply.Acl acl) {
             out.tag(20).optionalText(acl.read()).optionalText(acl.write()).optionalText(acl.change());
             out.number(acl.aclGeneration());
@@ -144,28 +144,28 @@ public final class ReplyCodec {
         }
     }
 
-    private static Reply.Right right(WireReader in) {
+    private static Reply.Right readRight(WireReader in) {
         return new Reply.Right(in.bool(), in.optionalText());
     }
 
-    private static Reply cached(WireReader in) {
+    private static Reply readCached(WireReader in) {
         boolean cacheable = in.bool();
-        return new Reply.Cached(single(in), cacheable);
+        return new Reply.Cached(readNestedReply(in), cacheable);
     }
 
     /**
-     * A reply within another one. Looks at the tag first, because damaged or hostile input could nest replies until the
-     * stack overflows.
+     * Reads a reply that is nested in another one. Rejects deeper nesting, because damaged or hostile input could otherwise overflow the
+     * stack.
      */
-    private static Reply single(WireReader in) {
+    private static Reply readNestedReply(WireReader in) {
         int tag = in.tag();
-        if (tag == TRANSACTED || tag == CACHED) {
+        if (tag == TRANSACTED_TAG || tag == CACHED_TAG) {
             throw new WireException("a reply that must not be within another one: " + tag);
         }
         return readReply(in, tag);
     }
 
-    /** See {@link #write(WireWriter, Reply)}. */
+    /** Reads what {@link #write(WireWriter, Reply)} has written. */
     public static Reply readReply(WireReader in) {
         return readReply(in, in.tag());
     }
@@ -190,11 +190,11 @@ public final class ReplyCodec {
             case 16 -> new Reply.Children(Values.stat(in), Fields.list(in, Values::stat), in.optionalText());
             case 17 -> ReplyFields.cell(in);
             case 18 -> new Reply.EventPage(Fields.list(in, Values::event), Values.position(in), in.bool());
-            case TRANSACTED -> new Reply.Transacted(in.bool(), Fields.list(in, ReplyCodec::single));
+            case TRANSACTED_TAG -> new Reply.Transacted(in.bool(), Fields.list(in, ReplyCodec::readNestedReply));
             case 20 -> new Reply.Acl(in.optionalText(), in.optionalText(), in.optionalText(), in.number());
             case 21 -> new Reply.HandleOpened(HandleFields.id(in), in.bool(), Values.stat(in));
-            case CACHED -> cached(in);
-            case 23 -> new Reply.Rights(right(in), right(in), right(in));
+            case CACHED_TAG -> readCached(in);
+            case 23 -> new Reply.Rights(readRight(in), readRight(in), readRight(in));
             case 24 -> new Reply.Granted(Values.grant(in), in.number(), Values.trace(in));
             case 25 -> ReplyFields.cellWithDisks(in);
             case 26 ->

@@ -8,24 +8,27 @@ import io.lockservice.wire.WireWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Fields of the larger replies. {@link ReplyCodec} reads their tags. */
+/** Encodes and decodes the fields of the larger replies. {@link ReplyCodec} reads their tags. */
 final class ReplyFields {
     private ReplyFields() {}
 
-    /** Only cells with strict ACLs know principals, so replicas of earlier versions never get the tags with them. */
+    /**
+     * Writes a session or a page of sessions. Replies with principals have their own tags. Older replicas never get those, because only
+     * cells with strict ACLs record principals.
+     */
     static void sessions(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
             boolean isPart = detail.part() != null;
-            boolean named = isPart || detail.session().principal() != null;
-            summary(out.tag(isPart ? 40 : named ? 28 : 5), detail.session(), named);
+            boolean hasPrincipal = isPart || detail.session().principal() != null;
+            summary(out.tag(isPart ? 40 : hasPrincipal ? 28 : 5), detail.session(), hasPrincipal);
             Fields.list(out, detail.locks(), Values::grant);
             Fields.list(out, detail.waiting(), WireWriter::text);
             Fields.list(out, detail.ephemerals(), WireWriter::text);
             Fields.list(out, detail.handles(), HandleFields::state);
             part(out, detail.part(), isPart);
         } else if (reply instanceof Reply.SessionPage page) {
-            boolean named = page.sessions().stream().anyMatch(each -> each.principal() != null);
-            Fields.list(out.tag(named ? 29 : 6), page.sessions(), (to, each) -> summary(to, each, named));
+            boolean hasPrincipal = page.sessions().stream().anyMatch(each -> each.principal() != null);
+            Fields.list(out.tag(hasPrincipal ? 29 : 6), page.sessions(), (to, each) -> summary(to, each, hasPrincipal));
             out.optionalText(page.next());
         }
     }
@@ -40,7 +43,10 @@ final class ReplyFields {
         }
     }
 
-    /** Only the tags for parts have this field. Replicas of earlier versions never ask for a part. */
+    /**
+     * Writes the paging data of a reply, if the reply's tag has that field. Older replicas never get such a tag, because they never ask for
+     * partial lists.
+     */
     private static void part(WireWriter out, Reply.@Nullable Part part, boolean hasField) {
         if (hasField) {
             Fields.optional(out, part, (to, known) -> {
@@ -118,9 +124,9 @@ final class ReplyFields {
         return new Reply.Descendant(Values.stat(in), in.bool(), Fields.optional(in, Values::content));
     }
 
-    static Reply.SessionDetail sessionDetail(WireReader in, boolean named, boolean isPart) {
+    static Reply.SessionDetail sessionDetail(WireReader in, boolean hasPrincipal, boolean isPart) {
         return new Reply.SessionDetail(
-                summary(in, named),
+                summary(in, hasPrincipal),
                 Fields.list(in, Values::grant),
                 Fields.list(in, WireReader::text),
                 Fields.list(in, WireReader::text),
@@ -128,22 +134,27 @@ final class ReplyFields {
                 part(in, isPart));
     }
 
-    static Reply.SessionPage sessionPage(WireReader in, boolean named) {
-        return new Reply.SessionPage(Fields.list(in, from -> summary(from, named)), in.optionalText());
+    static Reply.SessionPage sessionPage(WireReader in, boolean hasPrincipal) {
+        return new Reply.SessionPage(Fields.list(in, from -> summary(from, hasPrincipal)), in.optionalText());
     }
 
-    private static void summary(WireWriter out, Reply.SessionSummary session, boolean named) {
+    private static void summary(WireWriter out, Reply.SessionSummary session, boolean hasPrincipal) {
         out.text(session.session()).text(session.client());
         out.number(session.leaseMs()).number(session.remainingMs());
         Fields.map(out, session.metadata());
-        if (named) {
+        if (hasPrincipal) {
             out.optionalText(session.principal());
         }
     }
 
-    private static Reply.SessionSummary summary(WireReader in, boolean named) {
+    private static Reply.SessionSummary summary(WireReader in, boolean hasPrincipal) {
         return new Reply.SessionSummary(
-                in.text(), in.text(), in.number(), in.number(), Fields.map(in), named ? in.optionalText() : null);
+                in.text(),
+                in.text(),
+                in.number(),
+                in.number(),
+                Fields.map(in),
+                hasPrincipal ? in.optionalText() : null);
     }
 
     static void usage(WireWriter out, Reply.UsagePage page) {

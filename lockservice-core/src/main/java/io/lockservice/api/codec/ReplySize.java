@@ -14,15 +14,15 @@ import java.util.Collection;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The limits of one reply, and how much its parts count against them: about their length as JSON. All numbers are bytes. */
+/** Defines the size limits of a reply, and estimates the size of its parts as JSON. All numbers are bytes. */
 public final class ReplySize {
-    /** A page of a list ends with the entry that reaches this size. It is also the least that one transaction may read. */
+    /** The size of one page of a list: the entry that reaches it is the page's last. A transaction may always read at least this much. */
     public static final int PAGE_BYTES = 1 << 20;
 
-    /** The limit for what is not split into pages: a whole session, a whole lock, one service, the events of one revision. */
+    /** The maximum size of a reply that is not split into pages: a whole session, a whole lock, one service, the events of one revision. */
     public static final int MOST_BYTES = 4 << 20;
 
-    /** The events in the reply to a keep-alive end with the one that reaches this size. */
+    /** The size limit for the events in the reply to a keep-alive. The event that reaches it is the reply's last. */
     public static final int SESSION_EVENTS_BYTES = 64 << 10;
 
     private static final int LOCK_OR_HANDLE_BYTES = 150;
@@ -38,7 +38,10 @@ public final class ReplySize {
                 new Problem.Limit(limitBytes));
     }
 
-    /** The size of the lists in the reply to a read. Contents count only in a page of a tree, where they take the place of entries. */
+    /**
+     * Estimates the size of the lists in the reply to a read. The content of a single file does not count, but the contents in a page of a
+     * tree or in a rollback plan do.
+     */
     public static long of(Reply reply) {
         if (reply instanceof Reply.Children page) {
             return sum(page.children(), ReplySize::of);
@@ -143,8 +146,12 @@ public final class ReplySize {
 
     /** The size of an event. */
     public static long of(Event event) {
-        long who = event.time() == 0 ? 0 : 55 + of(event.principal()) + of(event.client());
-        return 60 + who + of(event.name()) + of(event.session()) + (event.stat() == null ? 0 : of(event.stat()));
+        long originBytes = event.time() == 0 ? 0 : 55 + of(event.principal()) + of(event.client());
+        return 60
+                + originBytes
+                + of(event.name())
+                + of(event.session())
+                + (event.stat() == null ? 0 : of(event.stat()));
     }
 
     /** The size of an event of a session. */
@@ -157,7 +164,7 @@ public final class ReplySize {
         return 60 + (notice instanceof SessionEvent.Invalidate invalidate ? of(invalidate.name()) : 0);
     }
 
-    /** JSON writes a control character as six bytes. */
+    /** Estimates the size of a JSON string, in which a control character takes six bytes. */
     private static long of(@Nullable String text) {
         if (text == null) {
             return 0;

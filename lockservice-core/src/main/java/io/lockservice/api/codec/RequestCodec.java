@@ -38,7 +38,7 @@ public final class RequestCodec {
         request(out, call.request());
     }
 
-    /** See {@link #write}. */
+    /** Reads what {@link #write} has written. */
     public static ClientCall read(WireReader in) {
         String principal = in.text();
         String session = in.optionalText();
@@ -214,7 +214,7 @@ public final class RequestCodec {
         }
     }
 
-    private static RequestKind kind(WireReader in) {
+    private static RequestKind readKind(WireReader in) {
         int tag = in.tag();
         RequestKind kind = RequestKind.withTag(tag);
         if (kind == null) {
@@ -223,18 +223,24 @@ public final class RequestCodec {
         return kind;
     }
 
-    /** Looks at the tag first, because damaged or hostile input could nest transactions until the stack overflows. */
-    private static Request operation(WireReader in) {
-        RequestKind kind = kind(in);
+    /**
+     * Reads one operation of a transaction. Rejects a nested transaction, because damaged or hostile input could otherwise overflow the
+     * stack.
+     */
+    private static Request readOperation(WireReader in) {
+        RequestKind kind = readKind(in);
         if (kind == RequestKind.TRANSACTION) {
             throw new WireException("a transaction within a transaction");
         }
         return request(in, kind);
     }
 
-    /** Looks at the tag first, like {@link #operation}. */
-    private static Request.Read cacheable(WireReader in) {
-        RequestKind kind = kind(in);
+    /**
+     * Reads the request inside a {@link Request.Cached}. Rejects a kind that cannot be cached before decoding it, which also rules out
+     * nesting.
+     */
+    private static Request.Read readCacheable(WireReader in) {
+        RequestKind kind = readKind(in);
         if (kind != RequestKind.READ_FILE && kind != RequestKind.GET_STAT && kind != RequestKind.LIST_CHILDREN) {
             throw new WireException("a request that cannot be cached");
         }
@@ -242,7 +248,7 @@ public final class RequestCodec {
     }
 
     private static Request request(WireReader in) {
-        return request(in, kind(in));
+        return request(in, readKind(in));
     }
 
     private static Request request(WireReader in, RequestKind kind) {
@@ -291,8 +297,8 @@ public final class RequestCodec {
             case TRANSACTION ->
                 new Request.Transaction(
                         Fields.list(in, TransactionFields::guard),
-                        Fields.list(in, RequestCodec::operation),
-                        Fields.list(in, RequestCodec::operation));
+                        Fields.list(in, RequestCodec::readOperation),
+                        Fields.list(in, RequestCodec::readOperation));
             case SET_ACL, SET_ACL_OF_TREE ->
                 new Request.SetAcl(
                         Fields.name(in),
@@ -311,7 +317,7 @@ public final class RequestCodec {
                         Fields.optional(in, HandleFields::creation),
                         in.number());
             case CLOSE_HANDLE -> new Request.CloseHandle(HandleFields.id(in));
-            case CACHED -> new Request.Cached(cacheable(in));
+            case CACHED -> new Request.Cached(readCacheable(in));
             case RAISE_REVISION -> new Request.RaiseRevision(Fields.name(in), in.number());
             case SET_HISTORY_RULE -> new Request.SetHistoryRule(HistoryFields.rule(in));
             case REMOVE_HISTORY_RULE -> new Request.RemoveHistoryRule(Fields.name(in));

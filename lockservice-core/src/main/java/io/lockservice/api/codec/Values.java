@@ -19,15 +19,18 @@ import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Fields for the values in requests and replies. Tags are part of the format: never reuse one. */
+/** Encodes and decodes the values in requests and replies. Tags are part of the format: never reuse one. */
 public final class Values {
-    /** A bit beside the type of an event: it ends with its ACL. Only cells with strict ACLs set it. */
+    /** A flag in the type byte of an event: the encoded event includes its read ACL. Only cells with strict ACLs set it. */
     private static final int HAS_ACL = 0x40;
 
-    /** Another bit there: the event ends with its time and names, see {@link io.lockservice.wire.Feature#TIMES}. */
+    /**
+     * A flag in the type byte of an event: the encoded event includes its time, principal and client, see
+     * {@link io.lockservice.wire.Feature#TIMES}.
+     */
     private static final int HAS_TIME = 0x20;
 
-    /** The bits of the byte in a stat that earlier versions read as whether the node is ephemeral. */
+    /** The first of three flags in one byte of an encoded stat. Earlier versions read that whole byte as "is ephemeral". */
     private static final int EPHEMERAL = 1;
 
     private static final int HAS_TIMES = 2;
@@ -40,7 +43,7 @@ public final class Values {
         out.fixed64(trace.high()).fixed64(trace.low());
     }
 
-    /** See {@link #trace(WireWriter, TraceId)}. */
+    /** Reads what {@link #trace(WireWriter, TraceId)} has written. */
     public static TraceId trace(WireReader in) {
         return new TraceId(in.fixed64(), in.fixed64());
     }
@@ -54,7 +57,7 @@ public final class Values {
                 });
     }
 
-    /** See {@link #mode(WireWriter, LockMode)}. */
+    /** Reads what {@link #mode(WireWriter, LockMode)} has written. */
     public static LockMode mode(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
@@ -94,7 +97,7 @@ public final class Values {
                 });
     }
 
-    /** See {@link #reason(WireWriter, InvalidSequencer)}. */
+    /** Reads what {@link #reason(WireWriter, InvalidSequencer)} has written. */
     public static InvalidSequencer reason(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
@@ -115,7 +118,7 @@ public final class Values {
                 });
     }
 
-    /** See {@link #kind(WireWriter, NodeKind)}. */
+    /** Reads what {@link #kind(WireWriter, NodeKind)} has written. */
     public static NodeKind kind(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
@@ -141,7 +144,7 @@ public final class Values {
         content.forEachPiece(out::raw);
     }
 
-    /** See {@link #content(WireWriter, Content)}. */
+    /** Reads what {@link #content(WireWriter, Content)} has written. */
     public static Content content(WireReader in) {
         return Content.inPieces(in.bytes());
     }
@@ -227,12 +230,12 @@ public final class Values {
         return stat;
     }
 
-    /** Writes a principal, or null. The anonymous one is common, so it takes no text. */
+    /** Writes a principal, or null. The anonymous principal is common, so it is written as an empty text. */
     public static void principal(WireWriter out, @Nullable String principal) {
         out.optionalText(ClientCall.ANONYMOUS.equals(principal) ? "" : principal);
     }
 
-    /** See {@link #principal(WireWriter, String)}. */
+    /** Reads what {@link #principal(WireWriter, String)} has written. */
     public static @Nullable String principal(WireReader in) {
         String text = in.optionalText();
         return "".equals(text) ? ClientCall.ANONYMOUS : text;
@@ -243,7 +246,7 @@ public final class Values {
         out.number(position.revision()).number(position.index());
     }
 
-    /** See {@link #position(WireWriter, EventPosition)}. */
+    /** Reads what {@link #position(WireWriter, EventPosition)} has written. */
     public static EventPosition position(WireReader in) {
         return new EventPosition(in.number(), in.smallNumber());
     }
@@ -282,7 +285,7 @@ public final class Values {
         };
     }
 
-    /** See {@link #event(WireWriter, Event)}. */
+    /** Reads what {@link #event(WireWriter, Event)} has written. */
     public static Event event(WireReader in) {
         long revision = in.number();
         int index = in.smallNumber();
@@ -302,7 +305,7 @@ public final class Values {
                 hasTime ? in.optionalText() : null);
     }
 
-    /** See {@link #type(WireWriter, Event.Type)}. */
+    /** Reads what {@link #type(WireWriter, Event.Type)} has written. */
     public static Event.Type type(WireReader in) {
         return typeOf(in.tag());
     }
@@ -327,7 +330,7 @@ public final class Values {
         out.optionalText(acls.read()).optionalText(acls.write()).optionalText(acls.change());
     }
 
-    /** See {@link #acls(WireWriter, NamedAcls)}. */
+    /** Reads what {@link #acls(WireWriter, NamedAcls)} has written. */
     public static NamedAcls acls(WireReader in) {
         return new NamedAcls(Fields.name(in), in.optionalText(), in.optionalText(), in.optionalText());
     }

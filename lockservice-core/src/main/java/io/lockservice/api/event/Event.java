@@ -56,12 +56,12 @@ public record Event(
         this(revision, index, type, name, stat, session, token, null);
     }
 
-    /** The same event with another stat. */
+    /** Returns a copy of this event with another stat. */
     public Event withStat(Stat other) {
         return new Event(revision, index, type, name, other, session, token, readAcl, time, principal, client);
     }
 
-    /** The same event for a caller that must not learn who took part in it. */
+    /** Returns a copy without the principal and the client name, for a caller that must not learn them. */
     public Event withoutNames() {
         return new Event(revision, index, type, name, stat, session, token, readAcl, time, null, null);
     }
@@ -74,7 +74,7 @@ public record Event(
         CONTENT_CHANGED,
         /** A node was removed. */
         NODE_DELETED,
-        /** The ACL names changed, or only the attributes. */
+        /** The node's ACL names changed, or its attributes changed without its content. */
         ACL_CHANGED,
         /** A lock was granted. */
         LOCK_ACQUIRED,

@@ -7,15 +7,15 @@ package io.lockservice.api.event;
  * @param index from 1; 0 is before all events of the revision, {@link Integer#MAX_VALUE} after them
  */
 public record EventPosition(long revision, int index) implements Comparable<EventPosition> {
-    /** Before the first event of a new cell. */
+    /** The position before the first event of a new cell. */
     public static final EventPosition START = new EventPosition(0, Integer.MAX_VALUE);
 
-    /** After all events of a revision. */
+    /** Returns the position after all events of a revision. */
     public static EventPosition after(long revision) {
         return new EventPosition(revision, Integer.MAX_VALUE);
     }
 
-    /** After all events of this position's revision. */
+    /** Returns the position after all events of this position's revision. */
     public EventPosition wholeRevision() {
         return after(revision);
     }

@@ -12,7 +12,10 @@ public record SessionEvent(long seq, Notice notice) {
     /** What a session is notified of. */
     public sealed interface Notice {}
 
-    /** An event that one of its handles asked for, or the grant of a lock for which it had kept its queue entry. */
+    /**
+     * A cell event for this session: either one that a handle of the session asked for, or the grant of a lock for which the session had
+     * kept its queue entry.
+     */
     public record Happened(Event event) implements Notice {}
 
     /**

@@ -1,5 +1,5 @@
 /**
- * The events of the cell and those of single sessions.
+ * The events that the cell reports to watchers and to single sessions.
  *
  * <p>Values only. {@code cell.event} stores them.
  */

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * One version of a file or directory, with the change that has made it. A deletion is a version without content.
  *
  * @param kind after a deletion, what the node was
- * @param revision of the change. For a change from before the history began, it can be a later one at which the file had this content
- * @param timeMs of the change, in milliseconds since 1970; 0 if unknown
+ * @param revision the revision of the change. If the change is older than the history, this can be a later revision at which the file had
+ *     this content
+ * @param timeMs the time of the change, in milliseconds since 1970; 0 if unknown
  * @param principal who has made the change; null if unknown, or if the cell has
- * @param length of the content, in bytes
+ * @param length the length of the content, in bytes
  * @param checksum as in a stat
  * @param isCurrent whether this is the newest version of the name
  * @param hasPrevious whether the caller can read what the name held before, or that it did not exist
@@ -28,10 +29,10 @@ public record FileVersion(
         long checksum,
         boolean isCurrent,
         boolean hasPrevious) {
-    /** What has made a version. */
+    /** The kind of change that produced a version. */
     public enum Change {
         CREATED,
-        /** Also the oldest version that is kept, however it was made. */
+        /** The content was replaced. The oldest version that is kept also has this kind, whatever produced it. */
         WRITTEN,
         DELETED;
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a rollback does to one node.
  *
- * @param revision of the version that comes back; 0 if none does
+ * @param revision the revision of the version that is restored; 0 if none is
  * @param current the version that the node must still have; null for a node that is created
  * @param content what a file gets; null in a step that is only listed
  */
@@ -26,7 +26,7 @@ public record RollbackStep(
         CREATE,
         UPDATE,
         DELETE,
-        /** The node did not exist then, but stays: its lock is in use, or it has children that stay. */
+        /** The node stays although it did not exist at the target moment, because its lock is in use or it has children that stay. */
         KEEP;
 
         /** The name in JSON. */
@@ -35,7 +35,7 @@ public record RollbackStep(
         }
     }
 
-    /** The same step for a list. */
+    /** Returns a copy without the content, for a step that is only listed. */
     public RollbackStep withoutContent() {
         return new RollbackStep(name, action, kind, revision, current, null);
     }

@@ -14,8 +14,10 @@ public final class Rollbacks {
     private Rollbacks() {}
 
     /**
-     * The first transaction of a plan. It fails if any of its nodes has changed since. It reads each node before it deletes it, so that
-     * its reply alone tells what was done: a retry gets that reply, although its own plan is another.
+     * Builds the first transaction of a plan. The transaction fails if any of its nodes has changed since the plan was made.
+     *
+     * <p>It reads each node before deleting it, so that the reply alone tells what was done. A retry needs that: it gets the stored reply,
+     * but has computed a different plan.
      */
     public static Request.Transaction transaction(Reply.RollbackPlan plan) {
         List<Request> operations = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** Who may do what to a node, and what a caller may see of a reply. */
+/** Checks the permissions of callers on nodes, and removes from replies what a caller may not see. */
 @NullMarked
 package io.lockservice.cell.acl;
 

@@ -12,9 +12,9 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.SessionResources;
 
 /** Estimates how many events a request would put into inboxes now. A view of the state. */
 public final class FanOutEstimator {

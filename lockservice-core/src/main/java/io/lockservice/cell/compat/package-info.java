@@ -1,4 +1,7 @@
-/** Rules that decide what the commands of released versions do. They are part of the format of the log: never change them, and add no case for a new request. */
+/**
+ * Preserves how the commands of released versions behave. These rules are part of the format of the log: never change them, and add no case
+ * for a new request.
+ */
 @NullMarked
 package io.lockservice.cell.compat;
 

@@ -61,7 +61,8 @@ public final class Deliveries {
             boolean isAwaited = event.type() == Event.Type.LOCK_ACQUIRED && awaited.contains(event.token());
             if (isAwaited || !sources.isEmpty()) {
                 String grantee = isAwaited ? event.session() : null;
-                pendingDeliveries.add(new Delivery(new SessionEvent.Happened(event), List.copyOf(sources), grantee, ""));
+                pendingDeliveries.add(
+                        new Delivery(new SessionEvent.Happened(event), List.copyOf(sources), grantee, ""));
                 work += isAwaited ? 1 : 0;
             }
         }

@@ -1,4 +1,7 @@
-/** What a call would cost or meet in the current state. Only the leader asks, and no command depends on the answers, so any version may correct them. */
+/**
+ * Predicts what a call would cost in the current state, and which pending work it would conflict with. Only the leader asks, and no command
+ * depends on the predictions, so any version may correct them.
+ */
 @NullMarked
 package io.lockservice.cell.forecast;
 

@@ -203,7 +203,8 @@ public final class History {
         }
     }
 
-    private void record(Name name, @Nullable Node before, @Nullable Node after, RevisionAndTime now, @Nullable String principal) {
+    private void record(
+            Name name, @Nullable Node before, @Nullable Node after, RevisionAndTime now, @Nullable String principal) {
         Node was = permanent(before);
         Node is = permanent(after);
         Node either = was == null ? is : was;

@@ -2,8 +2,8 @@ package io.lockservice.cell.history;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.history.HistoryRule;
-import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.lockservice.cell.history;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.request.NameRange;
@@ -66,8 +66,11 @@ public final class Horizons implements Table {
     private void count(@Nullable Horizon horizon, int sign) {
         if (horizon != null) {
             sum += sign * horizon.hash();
-            heapBytes +=
-                    sign * (140L + ObjectSizes.of(horizon.node()) + ObjectSizes.of(horizon.lostName()) + ObjectSizes.of(horizon.lostAcl()));
+            heapBytes += sign
+                    * (140L
+                            + ObjectSizes.of(horizon.node())
+                            + ObjectSizes.of(horizon.lostName())
+                            + ObjectSizes.of(horizon.lostAcl()));
         }
     }
 
@@ -142,7 +145,8 @@ public final class Horizons implements Table {
         RevisionAndTime inherited = lostIn(directory.parent());
         Node node = namespace.find(directory);
         if (node != null) {
-            inherited = inherited.min(new RevisionAndTime(node.instance(), node.stamp().createdAt()));
+            inherited = inherited.min(
+                    new RevisionAndTime(node.instance(), node.stamp().createdAt()));
         }
         List<PastVersion> own = versions.of(directory);
         if (!own.isEmpty()) {

@@ -1,4 +1,4 @@
-/** The earlier versions of files: which are kept, what was forgotten, and what a name held at a past moment. */
+/** Stores the earlier versions of files, decides which ones to drop, and finds what a name held at a past moment. */
 @NullMarked
 package io.lockservice.cell.history;
 

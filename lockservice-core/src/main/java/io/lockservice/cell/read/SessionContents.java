@@ -5,9 +5,9 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.check.Check;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,8 +48,8 @@ final class SessionContents {
 
     /** All that the session has, or the refusal if that does not fit into a reply. */
     Reply whole() {
-        long leastBytes =
-                ReplySize.leastOfSession(resources.held().size() + state.handles().countOf(session.session()));
+        long leastBytes = ReplySize.leastOfSession(
+                resources.held().size() + state.handles().countOf(session.session()));
         for (Iterator<Name> owned = resources.ephemerals().iterator();
                 owned.hasNext() && leastBytes <= ReplySize.MOST_BYTES; ) {
             leastBytes += owned.next().path().length();
@@ -58,7 +58,11 @@ final class SessionContents {
             return tooLarge(leastBytes);
         }
         Reply detail = detail(
-                resources.held(), resources.waiting(), resources.ephemerals(), state.handles().of(session.session()), null);
+                resources.held(),
+                resources.waiting(),
+                resources.ephemerals(),
+                state.handles().of(session.session()),
+                null);
         long size = ReplySize.of(detail);
         return size <= ReplySize.MOST_BYTES ? detail : tooLarge(size);
     }

@@ -1,4 +1,4 @@
-/** Answers reads from the state. */
+/** Answers read requests from the replicated state. */
 @NullMarked
 package io.lockservice.cell.read;
 

@@ -9,4 +9,9 @@ package io.lockservice.cell.repeat;
  * @param callId number of the call; ascending within the process
  * @param answeredBelow the replica has no open write with a lower number
  */
-public record RequestId(int replicaId, long incarnation, long callId, long answeredBelow) {}
+public record RequestId(int replicaId, long incarnation, long callId, long answeredBelow) {
+    /** Whether both ids belong to one call. Unlike {@code equals}, this ignores {@code answeredBelow}, which can change in a retry. */
+    public boolean isSameCallAs(RequestId other) {
+        return replicaId == other.replicaId && incarnation == other.incarnation && callId == other.callId;
+    }
+}

@@ -9,9 +9,9 @@ import io.lockservice.cell.history.ClockDoubts.Doubt;
 import io.lockservice.cell.history.DeletionChunks.Chunk;
 import io.lockservice.cell.history.History;
 import io.lockservice.cell.history.Horizons.Horizon;
-import io.lockservice.cell.history.RevisionAndTime;
-import io.lockservice.cell.history.PastVersion;
 import io.lockservice.cell.history.NodeVersion;
+import io.lockservice.cell.history.PastVersion;
+import io.lockservice.cell.history.RevisionAndTime;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -89,7 +89,9 @@ final class HistoryRecords {
             Fields.<Chunk>list(
                             value,
                             in -> new Chunk(
-                                    in.number(), Fields.name(in), Fields.<RevisionAndTime>optional(in, HistoryRecords::mark)))
+                                    in.number(),
+                                    Fields.name(in),
+                                    Fields.<RevisionAndTime>optional(in, HistoryRecords::mark)))
                     .forEach(history.chunks()::put);
             Fields.<Doubt>list(value, in -> new Doubt(in.number(), in.number(), in.number(), in.number()))
                     .forEach(history.doubts()::add);

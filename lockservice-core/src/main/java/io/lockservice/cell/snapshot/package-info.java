@@ -1,4 +1,4 @@
-/** The state as the records of a checkpoint. */
+/** Converts the replicated state to the records of a checkpoint, and back. */
 @NullMarked
 package io.lockservice.cell.snapshot;
 

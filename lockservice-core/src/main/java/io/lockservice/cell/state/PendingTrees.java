@@ -3,13 +3,12 @@ package io.lockservice.cell.state;
 import io.lockservice.api.Name;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
-import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
-import io.lockservice.request.Operation;
 import io.lockservice.request.NameRange;
+import io.lockservice.request.Operation;
 import io.lockservice.wire.Hash64;
 import java.util.Collection;
 import java.util.Collections;
@@ -67,13 +66,7 @@ public final class PendingTrees implements Table {
     public Tree begunBy(Command.Client command) {
         NameRange range = trees.isEmpty() ? null : rangeOf(command);
         Tree tree = range == null ? null : trees.get(range.top());
-        return tree != null && isSameCall(tree.command().requestId(), command.requestId()) ? tree : null;
-    }
-
-    private static boolean isSameCall(RequestId one, RequestId other) {
-        return one.replicaId() == other.replicaId()
-                && one.incarnation() == other.incarnation()
-                && one.callId() == other.callId();
+        return tree != null && tree.command().requestId().isSameCallAs(command.requestId()) ? tree : null;
     }
 
     /** Adds a tree, or replaces the one with its top. */

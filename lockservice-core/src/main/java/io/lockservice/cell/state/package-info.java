@@ -1,4 +1,7 @@
-/** The whole state with its basic changes, what one command has changed so far, and the work that commands have left for later ones. */
+/**
+ * Holds the whole replicated state, with the basic operations that change it. It also tracks what the current command has changed, and the
+ * work that commands have left for later ones.
+ */
 @NullMarked
 package io.lockservice.cell.state;
 

@@ -21,8 +21,8 @@ import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
-import io.lockservice.request.Right;
 import io.lockservice.request.NameRange;
+import io.lockservice.request.Right;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

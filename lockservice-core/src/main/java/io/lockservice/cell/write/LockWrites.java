@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Acquires and releases locks, and manages the queues (Burrows, section 2.4). */
 final class LockWrites {
-    private static final String GIVEN_UP = "the place in the queue was given up; ask again to wait anew";
+    private static final String LEFT_QUEUE_DETAIL = "the place in the queue was given up; ask again to wait anew";
 
     private final State state;
 
@@ -30,10 +30,13 @@ final class LockWrites {
         this.state = state;
     }
 
-    /** {@code actor} is who within the session asks, such as a thread; empty if the session is a single actor. */
+    /**
+     * Grants the lock, queues the session for it, or refuses the request. {@code actor} names the thread or task that asks within the
+     * session, for deadlock detection; it is empty if the session is a single actor.
+     */
     Reply acquire(Request.Acquire request, String session, String actor, Change change) {
         Name name = request.name();
-        Lock.Waiting wanted = new Lock.Waiting(
+        Lock.Waiting newWaiter = new Lock.Waiting(
                 session,
                 request.mode(),
                 0,
@@ -43,59 +46,64 @@ final class LockWrites {
                 actor);
         Node node = state.namespace().find(name);
         if (node == null) {
-            return acquireNew(request, wanted, change);
+            return acquireNew(request, newWaiter, change);
         }
-        Lock.Hold own =
+        Lock.Hold ownHold =
                 state.sessions().of(session).held().contains(name) ? node.lock().holdOf(session) : null;
-        if (own != null) {
-            return own.mode() == request.mode()
-                    ? new Reply.Granted(node.grant(own), -1)
+        if (ownHold != null) {
+            return ownHold.mode() == request.mode()
+                    ? new Reply.Granted(node.grant(ownHold), -1)
                     : refuse(
-                            wanted,
+                            newWaiter,
                             name,
                             "this session holds the lock in the other mode; release it first, then ask again",
                             change);
         }
-        Lock.Delay reclaimed = request.reclaim() == null ? null : reclaimable(node, session, request.reclaim(), change);
+        Lock.Delay reclaimed =
+                request.reclaim() == null ? null : reclaimableDelay(node, session, request.reclaim(), change);
         if (reclaimed != null
                 && reclaimed.mode() == request.mode()
                 && node.lock().isCompatible(request.mode())) {
-            return reclaim(name, reclaimed, wanted, change);
+            return reclaim(name, reclaimed, newWaiter, change);
         }
-        return acquireFree(request, wanted, change);
+        return acquireExisting(request, newWaiter, change);
     }
 
-    /** The lock-delay of the hold that {@code sequencer} describes; null if it is not this client's. */
-    private Lock.@Nullable Delay reclaimable(Node node, String session, Sequencer sequencer, Change change) {
+    /**
+     * Returns the lock-delay of the expired hold that {@code sequencer} describes; null if there is none, or if the hold belonged to
+     * another client.
+     */
+    private Lock.@Nullable Delay reclaimableDelay(Node node, String session, Sequencer sequencer, Change change) {
         Lock.Delay delay = node.lock().delayOf(sequencer.token());
-        String named = state.sessions().clientOf(session);
-        String client = Feature.OWNERS.isIn(change.rules()) ? SessionOwner.client(session, named) : named;
-        boolean fits = delay != null
-                && !named.isEmpty()
+        String clientName = state.sessions().clientOf(session);
+        String client = Feature.OWNERS.isIn(change.rules()) ? SessionOwner.client(session, clientName) : clientName;
+        boolean matchesSequencer = delay != null
+                && !clientName.isEmpty()
                 && client.equals(delay.client())
                 && node.name().path().equals(sequencer.name())
                 && node.instance() == sequencer.instance()
                 && delay.mode() == sequencer.mode()
                 && delay.generation() == sequencer.lockGeneration();
-        return fits ? delay : null;
+        return matchesSequencer ? delay : null;
     }
 
     /**
      * Gives the lock back to the client whose session expired. The lock-delay only protects others from late requests
      * of the old session, which this client knows about.
      */
-    private Reply reclaim(Name name, Lock.Delay delay, Lock.Waiting wanted, Change change) {
+    private Reply reclaim(Name name, Lock.Delay delay, Lock.Waiting newWaiter, Change change) {
         state.endDelay(name, delay, change);
-        Lock.Waiting place =
-                placeOf(name, wanted.session(), state.namespace().at(name).lock());
-        if (place != null) {
-            state.leaveQueue(name, place, change);
+        Lock.Waiting queueEntry = queueEntryOf(
+                name, newWaiter.session(), state.namespace().at(name).lock());
+        if (queueEntry != null) {
+            state.leaveQueue(name, queueEntry, change);
         }
         return new Reply.Granted(
-                state.grant(name, place == null ? wanted : wanted.withTicket(place.ticket()), change), -1);
+                state.grant(name, queueEntry == null ? newWaiter : newWaiter.withTicket(queueEntry.ticket()), change),
+                -1);
     }
 
-    private Reply acquireNew(Request.Acquire request, Lock.Waiting wanted, Change change) {
+    private Reply acquireNew(Request.Acquire request, Lock.Waiting newWaiter, Change change) {
         Name name = request.name();
         if (request.create() == LockCreation.NEVER) {
             return new Reply.Failed(Problem.noSuchNode(name));
@@ -111,45 +119,45 @@ final class LockWrites {
             state.createParents(name, change);
         }
         state.create(name, instance -> Node.lockFile(name, ephemeral, instance), change);
-        return new Reply.Granted(state.grant(name, wanted, change), -1);
+        return new Reply.Granted(state.grant(name, newWaiter, change), -1);
     }
 
-    /** The node exists and the session does not hold its lock, but may be in the queue. */
-    private Reply acquireFree(Request.Acquire request, Lock.Waiting wanted, Change change) {
+    /** Acquires the lock of an existing node for a session that does not hold it. The session may already be in the queue. */
+    private Reply acquireExisting(Request.Acquire request, Lock.Waiting newWaiter, Change change) {
         Name name = request.name();
         boolean waits = request.waitMs() > 0 || request.keepPlace();
         Lock lock = state.namespace().at(name).lock();
-        Lock.Waiting place = placeOf(name, wanted.session(), lock);
-        if (place != null) {
-            if (waits && place.mode() == wanted.mode()) {
-                List<Problem.Waiting> cycle = place.actor().equals(wanted.actor())
+        Lock.Waiting queueEntry = queueEntryOf(name, newWaiter.session(), lock);
+        if (queueEntry != null) {
+            if (waits && queueEntry.mode() == newWaiter.mode()) {
+                List<Problem.Waiting> cycle = queueEntry.actor().equals(newWaiter.actor())
                         ? List.of()
-                        : new WaitCycle(state).closedBy(name, wanted, lock.positionOf(place) - 1);
+                        : new WaitCycle(state).closedBy(name, newWaiter, lock.positionOf(queueEntry) - 1);
                 if (!cycle.isEmpty()) {
-                    return deadlock(wanted, name, cycle, change);
+                    return deadlock(newWaiter, name, cycle, change);
                 }
-                state.waitAnew(name, place, wanted, change);
-                return new Reply.Queued(lock.positionOf(place));
+                state.waitAnew(name, queueEntry, newWaiter, change);
+                return new Reply.Queued(lock.positionOf(queueEntry));
             }
-            state.giveUp(name, place, GIVEN_UP, change);
+            state.giveUp(name, queueEntry, LEFT_QUEUE_DETAIL, change);
         }
-        if (state.namespace().at(name).lock().grantsAtOnce(wanted.mode())) {
-            return new Reply.Granted(state.grant(name, wanted, change), -1);
+        if (state.namespace().at(name).lock().grantsAtOnce(newWaiter.mode())) {
+            return new Reply.Granted(state.grant(name, newWaiter, change), -1);
         }
         if (waits) {
-            int before = state.namespace().at(name).lock().queue().size();
-            List<Problem.Waiting> cycle = new WaitCycle(state).closedBy(name, wanted, before);
+            int waitersAhead = state.namespace().at(name).lock().queue().size();
+            List<Problem.Waiting> cycle = new WaitCycle(state).closedBy(name, newWaiter, waitersAhead);
             if (!cycle.isEmpty()) {
-                return deadlock(wanted, name, cycle, change);
+                return deadlock(newWaiter, name, cycle, change);
             }
-            Lock.Waiting taken = state.enqueue(name, wanted, change);
+            Lock.Waiting taken = state.enqueue(name, newWaiter, change);
             return new Reply.Queued(state.namespace().at(name).lock().positionOf(taken));
         }
-        return refuse(wanted, name, "others hold the lock; wait for it with waitMs, or ask again later", change);
+        return refuse(newWaiter, name, "others hold the lock; wait for it with waitMs, or ask again later", change);
     }
 
-    private static Reply deadlock(Lock.Waiting wanted, Name name, List<Problem.Waiting> cycle, Change change) {
-        change.event(Event.Type.LOCK_REQUESTED, name, wanted.session(), 0);
+    private static Reply deadlock(Lock.Waiting newWaiter, Name name, List<Problem.Waiting> cycle, Change change) {
+        change.event(Event.Type.LOCK_REQUESTED, name, newWaiter.session(), 0);
         return new Reply.Failed(new Problem(
                 ProblemCode.DEADLOCK,
                 "this session would wait for one that waits, over " + cycle.size()
@@ -157,10 +165,10 @@ final class LockWrites {
                 new Problem.Cycle(cycle)));
     }
 
-    /** Even a refusal adds an event, so that the holders learn that another session wants the lock. */
-    private Reply refuse(Lock.Waiting wanted, Name name, String detail, Change change) {
-        change.event(Event.Type.LOCK_REQUESTED, name, wanted.session(), 0);
-        return new Reply.Failed(state.refusal(name, wanted.mode(), detail));
+    /** Refuses the request, and adds an event so that the holders learn that another session wants the lock. */
+    private Reply refuse(Lock.Waiting newWaiter, Name name, String detail, Change change) {
+        change.event(Event.Type.LOCK_REQUESTED, name, newWaiter.session(), 0);
+        return new Reply.Failed(state.refusal(name, newWaiter.mode(), detail));
     }
 
     Reply release(Name name, String session, Change change) {
@@ -171,9 +179,9 @@ final class LockWrites {
             state.settle(name, change);
             return new Reply.Released(false);
         }
-        Lock.Waiting place = node == null ? null : node.lock().placeOf(session);
-        if (place != null) {
-            state.giveUp(name, place, GIVEN_UP, change);
+        Lock.Waiting queueEntry = node == null ? null : node.lock().placeOf(session);
+        if (queueEntry != null) {
+            state.giveUp(name, queueEntry, LEFT_QUEUE_DETAIL, change);
             return new Reply.Released(true);
         }
         return new Reply.Failed(notHeld(name));
@@ -197,7 +205,7 @@ final class LockWrites {
         return new Reply.ForceReleased(holders);
     }
 
-    /** Makes a chunk of the grants that earlier commands have left. */
+    /** Grants locks to the next chunk of waiters. Earlier commands leave such work if they have too many grants to make at once. */
     void grantMore(Change change) {
         int size = state.pendingWork().chunkSize();
         for (Name name : state.pendingWork().grants().limit(size).toList()) {
@@ -218,14 +226,14 @@ final class LockWrites {
     /** Removes a queue entry whose wait timed out, unless it is already gone. */
     void withdraw(Command.Withdraw command, Change change) {
         Node node = state.namespace().find(command.name());
-        Lock.Waiting place = node == null ? null : node.lock().placeOf(command.session());
-        if (place != null && place.ticket() == command.ticket()) {
+        Lock.Waiting queueEntry = node == null ? null : node.lock().placeOf(command.session());
+        if (queueEntry != null && queueEntry.ticket() == command.ticket()) {
             String detail = "others held the lock until the wait ended; ask again, or keep the place with keepPlace";
-            state.giveUp(command.name(), place, detail, change);
+            state.giveUp(command.name(), queueEntry, detail, change);
         }
     }
 
-    private Lock.@Nullable Waiting placeOf(Name name, String session, Lock lock) {
+    private Lock.@Nullable Waiting queueEntryOf(Name name, String session, Lock lock) {
         return state.sessions().of(session).waiting().contains(name) ? lock.placeOf(session) : null;
     }
 }

@@ -10,12 +10,12 @@ import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.State;
-import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.EndedSessions;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
@@ -174,7 +174,8 @@ final class SessionWrites {
         }
     }
 
-    private void take(Map<Session, SessionResources> had, List<Handle> open, Change change, Predicate<Session> expired) {
+    private void take(
+            Map<Session, SessionResources> had, List<Handle> open, Change change, Predicate<Session> expired) {
         // Otherwise a handle of one session could keep a node that another one owns.
         open.forEach(state.handles()::remove);
         TreeSet<Name> locks = new TreeSet<>();

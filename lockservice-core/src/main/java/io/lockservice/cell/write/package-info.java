@@ -1,4 +1,4 @@
-/** What each command does. A released command must keep its result, also the text of its refusals. */
+/** Executes the commands that change nodes, locks and sessions. A released command must keep its result, also the text of its refusals. */
 @NullMarked
 package io.lockservice.cell.write;
 

@@ -7,8 +7,8 @@ import io.lockservice.api.codec.CallLengths;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.forecast.WriteCostEstimator;
 import io.lockservice.cell.forecast.ReadBytes;
+import io.lockservice.cell.forecast.WriteCostEstimator;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.state.Usage;
 import io.lockservice.cell.table.HeapLimit;
@@ -155,7 +155,9 @@ public final class MemoryAdmission implements Duty {
         }
         if (readBytes > Outcome.LARGE_BYTES
                 && call.idempotency() != null
-                && costEstimator.largeKeyBytes() + FairLimiter.leftBy(state.usage().largeOutcomeBytesOf(call)) > limit / 2) {
+                && costEstimator.largeKeyBytes()
+                                + FairLimiter.leftBy(state.usage().largeOutcomeBytesOf(call))
+                        > limit / 2) {
             return LARGE_OUTCOMES;
         }
         if (hasTooManyEvents(limit)

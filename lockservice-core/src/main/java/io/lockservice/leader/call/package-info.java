@@ -1,4 +1,4 @@
-/** The calls that wait at the leader, and those that it has refused. */
+/** Tracks the calls that wait at the leader, and those that the leader has refused. */
 @NullMarked
 package io.lockservice.leader.call;
 

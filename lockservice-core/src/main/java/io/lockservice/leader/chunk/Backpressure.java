@@ -7,8 +7,8 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.state.PendingWork;
 import io.lockservice.leader.call.PendingCall;
-import io.lockservice.request.Operation;
 import io.lockservice.request.NameRange;
+import io.lockservice.request.Operation;
 import java.util.TreeSet;
 
 /**

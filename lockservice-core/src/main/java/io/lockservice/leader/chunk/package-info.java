@@ -1,13 +1,14 @@
 /**
  * Proposes large work in chunks, and holds back the calls that depend on it.
  *
- * <p>A recursive request, and the deletion of a contended lock, take effect with their last chunk, which has the reply. The first
- * checks the caller's right to every node before it changes one. The second takes the lock from the holders before the waiters. The end
- * of a session takes effect with its first command, and chunks remove what it had. Chunks also grant a lock to many waiters, deliver
- * events to many watchers, and tell the sessions of a new leader. While events are queued, a chunk only delivers them.
+ * <p>A recursive request, and the deletion of a contended lock, take effect with their last chunk, which has the reply. A recursive request
+ * checks the caller's right to every node before it changes one. The deletion of a contended lock takes the lock from the holders before
+ * the waiters. The end of a session takes effect with its first command, and chunks remove its locks and ephemeral nodes. Chunks also grant
+ * a lock to many waiters, deliver events to many watchers, and tell the sessions of a new leader. While events are queued, a chunk only
+ * delivers them.
  *
- * <p>No read is cacheable while a chunk has nodes to change. A write that is in the log already and meets such work does nothing, and
- * the leader proposes it again. A call that does not wait gets the same reply before and after the remaining chunks
+ * <p>No read is cacheable while a chunk has nodes to change. A write that is in the log already and conflicts with unfinished chunks does
+ * nothing, and the leader proposes it again. A call that does not wait gets the same reply before and after the remaining chunks
  * ({@code RandomConflictsTest}), except that the directory above a deletion counts its child until the last chunk.
  *
  * <p>{@code StepBudget}, {@code CommandQueue}, {@code Learner} and {@code Reads} limit other work without agreement among the replicas.

@@ -1,4 +1,4 @@
-/** What all duties of a leader share: the replica around them, timers, and the budget of a step. */
+/** The basis of the leader's duties: their interface to the replica, their timers, and the limit on the work in one step. */
 @NullMarked
 package io.lockservice.leader.step;
 

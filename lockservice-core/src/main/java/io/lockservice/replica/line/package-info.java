@@ -1,6 +1,6 @@
 /**
- * How messages share the connection to one peer, which may be slow: which goes first, which is cut into pieces, and which copy is
- * dropped. The server's bus and the simulator use these classes.
+ * Schedules the messages on a possibly slow connection to one peer: orders them, splits large ones, and drops duplicates. The server's bus
+ * and the simulator use these classes.
  */
 @NullMarked
 package io.lockservice.replica.line;

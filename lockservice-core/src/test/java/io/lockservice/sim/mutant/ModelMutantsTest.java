@@ -67,7 +67,7 @@ final class ModelMutantsTest {
                     new Mutant(
                             "the members change before the new voters have the log",
                             "paxos/Leader",
-                            " && knownToQuorumOf(next) >= nextSlot - 1",
+                            " && slotKnownToQuorumOf(next) >= nextSlot - 1",
                             "")),
             new Caught(
                     "paxos.ElectionTest",
@@ -75,7 +75,7 @@ final class ModelMutantsTest {
                     new Mutant(
                             "a candidate breaks the lease that its own acceptor granted",
                             "paxos/Leadership",
-                            "!acceptor.willing(self, nowNanos)",
+                            "!acceptor.mayPromiseTo(self, nowNanos)",
                             "false")),
             new Caught(
                     "replica.OutdatedLeaderTest",
@@ -131,7 +131,7 @@ final class ModelMutantsTest {
                     new Mutant(
                             "a late resignation ends the lease of a later leader",
                             "paxos/Acceptor",
-                            "if (number.equals(given) && leaseHolder != UNKNOWN) {",
+                            "if (number.equals(journaledPromise) && leaseHolder != UNKNOWN_HOLDER) {",
                             "if (true) {")),
             new Caught(
                     "replica.LeaseSettingsTest",

@@ -136,7 +136,7 @@ final class Mutants {
             new Mutant(
                     "an acceptor forgets at a restart the lease it granted",
                     "paxos/Acceptor",
-                    "grant(given.replicaId(), earlierLeaseMs, nowNanos);",
+                    "grant(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);",
                     ""),
             new Mutant(
                     "an acceptor breaks the lease it granted",
@@ -156,13 +156,13 @@ final class Mutants {
             new Mutant(
                     "an acceptor forgets that an earlier process granted longer leases",
                     "paxos/Acceptor",
-                    "grant(given.replicaId(), earlierLeaseMs, nowNanos);",
-                    "grant(given.replicaId(), settings.get(PAXOS_LEASE_MS), nowNanos);"),
+                    "grant(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);",
+                    "grant(journaledPromise.replicaId(), settings.get(PAXOS_LEASE_MS), nowNanos);"),
             new Mutant(
                     "an acceptor grants a shorter lease than it says",
                     "paxos/Acceptor",
-                    "grant(from, grantedMs, nowNanos);",
-                    "grant(from, grantedMs / 2, nowNanos);"),
+                    "grant(from, grantedLeaseMs, nowNanos);",
+                    "grant(from, grantedLeaseMs / 2, nowNanos);"),
             new Mutant(
                     "a leader trusts a clock that stood still", "paxos/Leadership", "leader.loseLease(nowNanos);", ""),
             new Mutant(
@@ -463,7 +463,7 @@ final class Mutants {
             new Mutant(
                     "two processes of a replica get the same number",
                     "gateway/Gateway",
-                    "return known + 1 + Math.floorMod(process - known - 1, PROCESSES);",
+                    "return known + 1 + Math.floorMod(initialIncarnation - known - 1, INCARNATION_MODULUS);",
                     "return known + 1;"),
             new Mutant(
                     "a write that waited while many others were executed is treated as forgotten",

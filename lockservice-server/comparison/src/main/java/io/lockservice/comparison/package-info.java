@@ -1,4 +1,4 @@
-/** Measures lockservice beside etcd and ZooKeeper. See lockservice-server/comparison/README.md. */
+/** Compares the performance of lockservice, etcd and ZooKeeper. See lockservice-server/comparison/README.md. */
 @NullMarked
 package io.lockservice.comparison;
 

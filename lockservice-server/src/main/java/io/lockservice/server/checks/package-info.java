@@ -1,5 +1,5 @@
 /**
- * Checks the health of instances that ask for it. The leader runs the checks, and writes only changes of status to the log.
+ * Runs the health checks of registered service instances. The leader runs the checks, and writes only changes of status to the log.
  *
  * <p>All of this runs on an event loop of its own, so that slow instances never delay the replica.
  */

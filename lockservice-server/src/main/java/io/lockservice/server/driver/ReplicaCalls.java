@@ -27,7 +27,8 @@ public interface ReplicaCalls extends ReplicaView {
     Runnable call(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer);
 
     /** Same as {@link #call}, with an {@linkplain io.lockservice.replica.Input.Called#orderingKey ordering key}. */
-    default Runnable callOn(long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+    default Runnable callOn(
+            long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
         return call(call, timeoutMs, maxStaleMs, answer);
     }
 

@@ -61,27 +61,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaDriver implements ReplicaCalls {
     /** If an iteration is this late, the process may have been stalled, and clients may have given up in the meantime. */
-    private static final long HELD_UP_NANOS = 250_000_000;
+    private static final long STALL_THRESHOLD_NANOS = 250_000_000;
 
     /**
-     * After a stall the driver first reads its sockets, for a tenth of the stall but within these bounds. A client's
-     * request may be followed by the news that the client has disconnected.
+     * The minimum and maximum time for which the driver only reads its sockets after a stall. Within these bounds it reads for a tenth of
+     * the stall, to learn which clients have disconnected before it executes their requests.
      */
-    private static final long LISTEN_FIRST_MS = 20;
+    private static final long MIN_READ_AFTER_STALL_MS = 20;
 
-    private static final long LISTEN_FIRST_AT_MOST_MS = 200;
+    private static final long MAX_READ_AFTER_STALL_MS = 200;
 
-    /** Clocks that differ by less than this are not worth a warning. */
-    private static final long CLOCKS_DIFFER_MS = 60_000;
+    /** The replica warns if the times that the cell records are at least this far ahead of its own clock. */
+    private static final long CLOCK_SKEW_WARNING_MS = 60_000;
 
     /** How long a replica that cannot apply a command waits for its disk before it ends. */
-    private static final long LAST_RECORDS_MS = 10_000;
+    private static final long FINAL_SYNC_TIMEOUT_MS = 10_000;
 
     private static final long MIB = 1 << 20;
 
-    private static final String DIFFERING = "the state differs from that of the majority";
+    private static final String DIVERGED_REASON = "the state differs from that of the majority";
 
-    private static final String STOPPING = "this replica is stopping";
+    private static final String STOPPING_REASON = "this replica is stopping";
 
     private static final Logger LOG = System.getLogger(ReplicaDriver.class.getName());
 
@@ -91,11 +91,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final LogStore store;
     private final PeerLink peers;
     private final CheckpointStorage checkpoints;
-    private final DivergenceHandler differences;
+    private final DivergenceHandler divergenceHandler;
     private final Consumer<Throwable> onFailure;
-    private final LeaderLog leaders;
-    private final VersionLog levels;
-    private final Map<Long, Consumer<Answer>> open = new HashMap<>();
+    private final LeaderLog leaderLog;
+    private final VersionLog versionLog;
+    private final Map<Long, Consumer<Answer>> openCalls = new HashMap<>();
     private final CheckpointWaits checkpointWaits;
     private final EventCallbacks watches = new EventCallbacks();
     private final RevisionWaits revisionWaits = new RevisionWaits();
@@ -106,28 +106,28 @@ public final class ReplicaDriver implements ReplicaCalls {
     private List<Input> inbox = new ArrayList<>();
 
     /** Calls whose clients have disconnected since the last iteration. */
-    private final Set<Long> left = new LinkedHashSet<>();
+    private final Set<Long> abandonedCallIds = new LinkedHashSet<>();
 
     /** The thread of the event loop; null until the replica has started. */
     private volatile @Nullable Thread loopThread;
 
     private boolean isStarted;
     private boolean stepScheduled;
-    private boolean listensFirst;
+    private boolean isReadingAfterStall;
     private boolean clocksMovedApart;
-    private long steppedNanos = System.nanoTime();
+    private long lastStepNanos = System.nanoTime();
     private boolean stopped;
     private long lastCallId;
     private long fetchedBytes;
     private volatile boolean installing;
-    private final CheckpointStorage.Incoming incoming = new Incoming();
+    private final CheckpointStorage.Incoming fetchListener = new Incoming();
     private final ClockComparison clocks = new ClockComparison(System::nanoTime, System::currentTimeMillis);
     private final Alarm alarm;
     private long heapLimitBytes;
     private boolean heapWasNearlyFull;
 
-    /** The failure that has stopped the replica, while the journal writes up to {@link #lastSequence}. */
-    private @Nullable CommandFailed unreported;
+    /** The failure that has stopped the replica. It is reported once the journal has synced up to {@link #lastSequence}. */
+    private @Nullable CommandFailed unreportedFailure;
 
     private long lastSequence;
 
@@ -140,7 +140,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     /**
      * Creates a driver that does nothing until {@link #start}.
      *
-     * @param differences decides what happens if this replica's state differs from that of the majority
+     * @param divergenceHandler decides what happens if this replica's state differs from that of the majority
      * @param onFailure called once, on the event loop, if the replica had to stop: an invariant is broken, the disk
      *     failed, or the replica was removed from the cell
      */
@@ -149,7 +149,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             Context context,
             Replica replica,
             Parts parts,
-            DivergenceHandler differences,
+            DivergenceHandler divergenceHandler,
             Consumer<Throwable> onFailure) {
         this.vertx = vertx;
         this.context = context;
@@ -157,12 +157,12 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.store = parts.store();
         this.peers = parts.peers();
         this.checkpoints = parts.checkpoints();
-        this.checkpointWaits = new CheckpointWaits(checkpoints, () -> add(new Input.CheckpointWanted()));
+        this.checkpointWaits = new CheckpointWaits(checkpoints, () -> addInput(new Input.CheckpointWanted()));
         this.alarm = new Alarm(vertx, this::scheduleStep);
-        this.differences = differences;
+        this.divergenceHandler = divergenceHandler;
         this.onFailure = onFailure;
-        this.leaders = new LeaderLog(replica.id());
-        this.levels = new VersionLog(replica.id());
+        this.leaderLog = new LeaderLog(replica.id());
+        this.versionLog = new VersionLog(replica.id());
         this.hasHadAcls = replica.hasAcls();
         this.status = replica.status();
         this.configuration = replica.configuration();
@@ -173,14 +173,14 @@ public final class ReplicaDriver implements ReplicaCalls {
         @Override
         public void stored(CheckpointName name, long endOffset) {
             fetchedBytes = endOffset;
-            add(new Input.ChunkStored(name, endOffset));
+            addInput(new Input.ChunkStored(name, endOffset));
         }
 
         @Override
         public void installed(CheckpointName name, RestoredCheckpoint restored) {
             LOG.log(Level.INFO, "fetched a checkpoint from a peer: {0}", name);
             installing = false;
-            add(new Input.CheckpointInstalled(name, restored));
+            addInput(new Input.CheckpointInstalled(name, restored));
         }
 
         @Override
@@ -190,11 +190,11 @@ public final class ReplicaDriver implements ReplicaCalls {
                     "could not install a checkpoint of a peer; fetching another one in a few seconds: {0}",
                     reason);
             installing = false;
-            add(new Input.TransferFailed(name, reason));
+            addInput(new Input.TransferFailed(name, reason));
         }
     }
 
-    /** The parts that a driver uses. */
+    /** The journal, the network and the checkpoint storage through which a driver carries out effects. */
     public record Parts(LogStore store, PeerLink peers, CheckpointStorage checkpoints) {}
 
     public void start() {
@@ -208,7 +208,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         });
     }
 
-    /** The replicated state, for a view of it. Read it only on the event loop, and never change it. */
+    /** Returns the replicated state, for views such as the service registry. Read it only on the event loop, and never change it. */
     public StateMachine state() {
         return replica.state();
     }
@@ -218,7 +218,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         afterStep = action;
     }
 
-    /** See {@link CellIdentity#judge}. Call on the event loop, before {@link #received}. */
+    /** Decides whether to accept a peer's messages, see {@link CellIdentity#judge}. Call on the event loop, before {@link #received}. */
     public CellIdentity.Verdict judge(CellIdentity.Sender sender, List<Message> messages) {
         return replica.identity().judge(sender, messages);
     }
@@ -226,13 +226,13 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Accepts messages from a peer, with the incarnation of its data and its version. Call on the event loop. */
     public void received(int from, long dataIncarnation, int version, List<Message> messages) {
         for (Message message : messages) {
-            add(new Input.Received(from, dataIncarnation, version, message));
+            addInput(new Input.Received(from, dataIncarnation, version, message));
         }
     }
 
     /** Called on the event loop when everything up to {@code sequence} is durable. */
     public void durable(long sequence) {
-        add(new Input.Durable(sequence));
+        addInput(new Input.Durable(sequence));
         if (sequence >= lastSequence) {
             reportFailure();
         }
@@ -240,32 +240,32 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Called on the event loop when the amount of free disk space has changed. */
     public void diskRoom(DiskSpace room) {
-        add(new Input.DiskRoomChanged(room));
+        addInput(new Input.DiskRoomChanged(room));
     }
 
     /** Reports whether the disk has room for an early checkpoint. Call on the event loop. */
-    public void spareRoom(boolean hasIt) {
-        add(new Input.SpareRoomChanged(hasIt));
+    public void spareRoom(boolean hasSpareRoom) {
+        addInput(new Input.SpareRoomChanged(hasSpareRoom));
     }
 
     /** Hands over leadership if this replica leads. Call on the event loop. */
     public void resign() {
-        add(new Input.Resign());
+        addInput(new Input.Resign());
     }
 
-    /** Begins a checkpoint if that saves the next start much log. Call on the event loop. */
+    /** Begins a checkpoint before a stop, if the next start would otherwise replay a long log. Call on the event loop. */
     public void prepareStop() {
-        add(new Input.Stopping());
+        addInput(new Input.Stopping());
     }
 
-    /** See {@link Replica#delaysStop}. Call on the event loop. */
+    /** Whether a stop should wait for a checkpoint, see {@link Replica#delaysStop}. Call on the event loop. */
     public boolean delaysStop() {
         return !stopped && replica.delaysStop();
     }
 
     /** Ends a session as if its lease had run out, if this replica leads. Call on the event loop. */
     public void leaseOver(String session) {
-        add(new Input.LeaseOver(session));
+        addInput(new Input.LeaseOver(session));
     }
 
     @Override
@@ -274,37 +274,39 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
-    public Runnable callOn(long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+    public Runnable callOn(
+            long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
         AtomicLong callId = new AtomicLong();
-        onLoop(() -> callId.set(callHere(orderingKey, call, timeoutMs, maxStaleMs, answer)));
-        return () -> onLoop(() -> gone(callId.get()));
+        onLoop(() -> callId.set(registerCall(orderingKey, call, timeoutMs, maxStaleMs, answer)));
+        return () -> onLoop(() -> abandonCall(callId.get()));
     }
 
-    private long callHere(long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+    private long registerCall(
+            long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
         if (stopped) {
-            tell(answer, stoppedAnswer());
+            deliverAnswer(answer, stoppedAnswer());
             return 0;
         }
         long callId = ++lastCallId;
-        open.put(callId, answer);
-        add(new Input.Called(callId, call, timeoutMs, maxStaleMs, orderingKey));
+        openCalls.put(callId, answer);
+        addInput(new Input.Called(callId, call, timeoutMs, maxStaleMs, orderingKey));
         return callId;
     }
 
-    private void gone(long callId) {
-        if (open.remove(callId) != null && !stopped) {
-            left.add(callId);
+    private void abandonCall(long callId) {
+        if (openCalls.remove(callId) != null && !stopped) {
+            abandonedCallIds.add(callId);
             scheduleStep();
         }
     }
 
     @Override
-    public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
+    public Runnable watch(Request.ReadEvents eventFilter, LongConsumer happened) {
         AtomicReference<@Nullable Runnable> end = new AtomicReference<>();
         AtomicBoolean ended = new AtomicBoolean();
         onLoop(() -> {
             if (!ended.get()) {
-                end.set(watches.add(what, happened));
+                end.set(watches.add(eventFilter, happened));
             }
         });
         return () -> {
@@ -345,7 +347,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         context.runOnContext(moved -> {
             checkpointWaits.add(revision, taken);
             if (stopped) {
-                checkpointWaits.giveUp(STOPPING);
+                checkpointWaits.giveUp(STOPPING_REASON);
             } else {
                 serveCheckpointWaits();
             }
@@ -376,29 +378,29 @@ public final class ReplicaDriver implements ReplicaCalls {
      * Takes a checkpoint. If the state differs from that of the majority, neither this replica nor a peer may start
      * from it. Then the log is kept instead, and only a waiting backup gets a checkpoint.
      */
-    private void take(Checkpoint checkpoint, KeptCheckpoints kept) {
-        if (!differences.keepsLog()) {
-            checkpoints.take(checkpoint, kept, this::taken, this::refused);
+    private void takeCheckpoint(Checkpoint checkpoint, KeptCheckpoints kept) {
+        if (!divergenceHandler.keepsLog()) {
+            checkpoints.take(checkpoint, kept, this::onCheckpointTaken, this::onCheckpointRefused);
         } else if (checkpointWaits.isEmpty()) {
-            add(new Input.CheckpointRefused(checkpoint.slot(), DIFFERING));
+            addInput(new Input.CheckpointRefused(checkpoint.slot(), DIVERGED_REASON));
         } else {
             checkpoints.take(
                     checkpoint,
                     KeptCheckpoints.TWO,
                     stored -> {
-                        add(new Input.CheckpointRefused(stored.slot(), DIFFERING));
+                        addInput(new Input.CheckpointRefused(stored.slot(), DIVERGED_REASON));
                         checkpointWaits.askAgain();
                     },
-                    this::refused);
+                    this::onCheckpointRefused);
         }
     }
 
-    private void taken(CheckpointStorage.Stored stored) {
-        add(new Input.CheckpointTaken(stored.name()));
+    private void onCheckpointTaken(CheckpointStorage.Stored stored) {
+        addInput(new Input.CheckpointTaken(stored.name()));
     }
 
-    private void refused(long slot, String reason) {
-        add(new Input.CheckpointRefused(slot, reason));
+    private void onCheckpointRefused(long slot, String reason) {
+        addInput(new Input.CheckpointRefused(slot, reason));
         checkpointWaits.giveUp("it could not be written: " + reason);
     }
 
@@ -472,13 +474,13 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public boolean differs() {
-        return differences.keepsLog();
+        return divergenceHandler.keepsLog();
     }
 
     @Override
     public String warning() {
         return Stream.of(
-                        differences.warning(),
+                        divergenceHandler.warning(),
                         diskWarning(),
                         clockWarning(),
                         otherWarning.get(),
@@ -487,14 +489,14 @@ public final class ReplicaDriver implements ReplicaCalls {
                 .collect(Collectors.joining(". "));
     }
 
-    /** Sets the one further source of {@link #warning}. Any thread may ask it. */
+    /** Adds the text of {@code source} to {@link #warning}, in place of any earlier source. Any thread may call the source. */
     public void alsoWarnOf(Supplier<String> source) {
         otherWarning = source;
     }
 
     private String clockWarning() {
         long aheadMs = timeAheadMs;
-        return aheadMs < CLOCKS_DIFFER_MS
+        return aheadMs < CLOCK_SKEW_WARNING_MS
                 ? ""
                 : "The times that the cell records are " + aheadMs / 1000
                         + " s ahead of the clock of this replica: set the clocks of all replicas";
@@ -509,7 +511,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /** Tells the replica a new heap limit. The limit changes if another replica starts or stops in this process. */
-    private void noticeHeapLimit() {
+    private void updateHeapLimit() {
         long limitBytes = StateHeapLimit.limitBytes();
         if (isStarted && limitBytes != heapLimitBytes) {
             heapLimitBytes = limitBytes;
@@ -518,7 +520,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /** Logs a warning each time the heap becomes nearly full. */
-    private void sayIfHeapIsNearlyFull() {
+    private void warnIfHeapIsNearlyFull() {
         boolean isNearlyFull = status.heap().isNearlyFull();
         if (isNearlyFull && !heapWasNearlyFull) {
             LOG.log(Level.WARNING, heapWarning());
@@ -533,7 +535,7 @@ public final class ReplicaDriver implements ReplicaCalls {
                 + " delete what is not needed, or start each replica with a larger heap (-Xmx)";
     }
 
-    private void add(Input input) {
+    private void addInput(Input input) {
         if (stopped) {
             return;
         }
@@ -544,16 +546,16 @@ public final class ReplicaDriver implements ReplicaCalls {
     private void scheduleStep() {
         if (!stepScheduled) {
             stepScheduled = true;
-            context.runOnContext(scheduled -> turn());
+            context.runOnContext(scheduled -> runIteration());
         }
     }
 
     /** Whether to delay the iteration and read the sockets first, because this process was stalled. */
-    private boolean isToListenFirst() {
+    private boolean shouldReadSocketsFirst() {
         clocksMovedApart |= clocks.haveMovedApart();
-        boolean wasHeldUp = clocksMovedApart || clocks.nanos() - replica.dueNanos() >= HELD_UP_NANOS;
-        listensFirst = wasHeldUp && !listensFirst;
-        return listensFirst;
+        boolean wasStalled = clocksMovedApart || clocks.nanos() - replica.dueNanos() >= STALL_THRESHOLD_NANOS;
+        isReadingAfterStall = wasStalled && !isReadingAfterStall;
+        return isReadingAfterStall;
     }
 
     /**
@@ -561,49 +563,51 @@ public final class ReplicaDriver implements ReplicaCalls {
      * arrived in this same iteration from clients that are gone are left out.
      */
     private List<Input> takeInputs() {
-        List<Input> came = inbox;
+        List<Input> arrivedInputs = inbox;
         inbox = new ArrayList<>();
-        if (!left.isEmpty()) {
-            came.removeIf(input -> input instanceof Input.Called called && left.remove(called.callId()));
+        if (!abandonedCallIds.isEmpty()) {
+            arrivedInputs.removeIf(
+                    input -> input instanceof Input.Called called && abandonedCallIds.remove(called.callId()));
         }
-        List<Input> inputs = came;
-        if (!left.isEmpty() || clocksMovedApart) {
+        List<Input> inputs = arrivedInputs;
+        if (!abandonedCallIds.isEmpty() || clocksMovedApart) {
             inputs = new ArrayList<>();
             if (clocksMovedApart) {
                 inputs.add(new Input.ClockJumped());
             }
-            left.stream().map(Input.Gone::new).forEach(inputs::add);
-            inputs.addAll(came);
+            abandonedCallIds.stream().map(Input.Gone::new).forEach(inputs::add);
+            inputs.addAll(arrivedInputs);
         }
-        left.clear();
+        abandonedCallIds.clear();
         clocksMovedApart = false;
         return inputs;
     }
 
-    private void turn() {
+    /** Runs one step of the replica with the collected inputs, carries out its effects, and sets the timer for the next step. */
+    private void runIteration() {
         stepScheduled = false;
         if (stopped) {
             return;
         }
-        if (isToListenFirst()) {
+        if (shouldReadSocketsFirst()) {
             stepScheduled = true;
-            long awayMs = (clocks.nanos() - steppedNanos) / 1_000_000;
-            long listenMs = Math.min(LISTEN_FIRST_AT_MOST_MS, Math.max(LISTEN_FIRST_MS, awayMs / 10));
+            long stallMs = (clocks.nanos() - lastStepNanos) / 1_000_000;
+            long listenMs = Math.min(MAX_READ_AFTER_STALL_MS, Math.max(MIN_READ_AFTER_STALL_MS, stallMs / 10));
             vertx.setTimer(
                     listenMs,
-                    listened ->
-                            ClientSockets.awaitTurn(vertx).onComplete(read -> context.runOnContext(here -> turn())));
+                    listened -> ClientSockets.awaitTurn(vertx)
+                            .onComplete(read -> context.runOnContext(here -> runIteration())));
             return;
         }
         try {
-            steppedNanos = clocks.nanos();
-            noticeHeapLimit();
+            lastStepNanos = clocks.nanos();
+            updateHeapLimit();
             carryOut(step());
             alarm.set(replica.dueNanos());
-            leaders.look(status);
-            levels.look(status);
-            sayIfHeapIsNearlyFull();
-            differences.applied(status.appliedSlot());
+            leaderLog.look(status);
+            versionLog.look(status);
+            warnIfHeapIsNearlyFull();
+            divergenceHandler.applied(status.appliedSlot());
             revisionWaits.reached(status.revision());
             serveCheckpointWaits();
         } catch (CommandFailed failed) {
@@ -619,8 +623,8 @@ public final class ReplicaDriver implements ReplicaCalls {
             List<Effect.Persist> last = replica.lastRecords();
             lastSequence = last.get(last.size() - 1).sequence();
             store.submit(last.stream().map(Effect.Persist::record).toList(), lastSequence);
-            vertx.setTimer(LAST_RECORDS_MS, late -> reportFailure());
-            unreported = failed;
+            vertx.setTimer(FINAL_SYNC_TIMEOUT_MS, late -> reportFailure());
+            unreportedFailure = failed;
             stop();
         } catch (RuntimeException | Error unwritten) {
             failed.addSuppressed(unwritten);
@@ -629,8 +633,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     private void reportFailure() {
-        CommandFailed failed = unreported;
-        unreported = null;
+        CommandFailed failed = unreportedFailure;
+        unreportedFailure = null;
         if (failed != null) {
             onFailure.accept(failed);
         }
@@ -653,7 +657,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private void carryOut(List<Effect> effects) {
         @Nullable List<LogRecord> records = null;
-        long upTo = 0;
+        long upToSequence = 0;
         long dropSlot = 0;
         for (Effect effect : effects) {
             if (effect instanceof Effect.Send send) {
@@ -661,15 +665,15 @@ public final class ReplicaDriver implements ReplicaCalls {
             } else if (effect instanceof Effect.Persist persist) {
                 records = records == null ? new ArrayList<>() : records;
                 records.add(persist.record());
-                upTo = persist.sequence();
+                upToSequence = persist.sequence();
             } else if (effect instanceof Effect.Respond respond) {
-                Consumer<Answer> answer = open.remove(respond.callId());
+                Consumer<Answer> answer = openCalls.remove(respond.callId());
                 if (answer != null) {
-                    tell(answer, respond.answer());
+                    deliverAnswer(answer, respond.answer());
                 }
             } else if (effect instanceof Effect.ReadLog wanted) {
                 JournalRead read = wanted.read();
-                store.read(read.fromSlot(), read.maxBytes(), entries -> add(new Input.LogRead(read, entries)));
+                store.read(read.fromSlot(), read.maxBytes(), entries -> addInput(new Input.LogRead(read, entries)));
             } else if (effect instanceof Effect.OfCheckpoints ofCheckpoints) {
                 carryOut(ofCheckpoints);
             } else if (effect instanceof Effect.Happened now) {
@@ -680,7 +684,7 @@ public final class ReplicaDriver implements ReplicaCalls {
                     watches.happened(now.events());
                 }
             } else if (effect instanceof Effect.DigestsDisagree disagree) {
-                report(disagree);
+                logDisagreement(disagree);
             } else if (effect instanceof Effect.SlowReader slow) {
                 LOG.log(
                         Level.WARNING,
@@ -701,9 +705,9 @@ public final class ReplicaDriver implements ReplicaCalls {
             }
         }
         if (records != null) {
-            store.submit(records, upTo);
+            store.submit(records, upToSequence);
         }
-        if (dropSlot > 0 && !differences.keepsLog()) {
+        if (dropSlot > 0 && !divergenceHandler.keepsLog()) {
             store.drop(dropSlot);
         }
         peers.flush();
@@ -720,39 +724,40 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private void carryOut(Effect.OfCheckpoints effect) {
         if (effect instanceof Effect.TakeCheckpoint take) {
-            take(take.checkpoint(), take.kept());
+            takeCheckpoint(take.checkpoint(), take.kept());
         } else if (effect instanceof Effect.HurryCheckpoint hurry) {
             checkpoints.hurry(hurry.percent());
         } else if (effect instanceof Effect.ReadChunk read) {
-            checkpoints.read(read.name(), read.offset(), read.maxBytes(), chunk -> given(read.peer(), chunk));
+            checkpoints.read(read.name(), read.offset(), read.maxBytes(), chunk -> onChunkRead(read.peer(), chunk));
         } else if (effect instanceof Effect.ResumeTransfer resume) {
             LOG.log(Level.INFO, "fetching a checkpoint from a peer: {0}", resume.name());
-            checkpoints.resume(resume.name(), incoming);
+            checkpoints.resume(resume.name(), fetchListener);
         } else if (effect instanceof Effect.StoreChunk store) {
-            checkpoints.store(store.chunk(), incoming);
+            checkpoints.store(store.chunk(), fetchListener);
         } else if (effect instanceof Effect.InstallCheckpoint install) {
             installing = true;
-            checkpoints.install(install.name(), incoming);
+            checkpoints.install(install.name(), fetchListener);
         } else {
             throw new InvariantViolation(Check.noCaseFor(effect));
         }
     }
 
     /**
-     * If nothing can be read from the newest checkpoint, no peer can use it, so the replica has to take another one.
+     * Passes a checkpoint chunk that was read for a peer to the replica. If the newest checkpoint is unreadable, also asks the replica to
+     * take a new one.
      */
-    private void given(int peer, Chunk chunk) {
+    private void onChunkRead(int peer, Chunk chunk) {
         CheckpointStorage.Stored newest = checkpoints.newest();
         if (chunk.bytes().length == 0 && newest != null && newest.name().equals(chunk.name())) {
-            add(new Input.CheckpointWanted());
+            addInput(new Input.CheckpointWanted());
         }
-        add(new Input.ChunkRead(peer, chunk));
+        addInput(new Input.ChunkRead(peer, chunk));
     }
 
     private void stop(Effect.StopReplica stop) {
         if (stop.distrusted()) {
             long slot = replica.status().appliedSlot();
-            if (differences.goesOn(configuration, slot, stop.reason())) {
+            if (divergenceHandler.goesOn(configuration, slot, stop.reason())) {
                 return;
             }
             // Ends the iteration without the remaining effects.
@@ -761,7 +766,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         context.runOnContext(later -> fail(new ReplicaRemoved(stop.reason())));
     }
 
-    private static void report(Effect.DigestsDisagree disagree) {
+    private static void logDisagreement(Effect.DigestsDisagree disagree) {
         LOG.log(
                 Level.ERROR,
                 "the replicas'' states differ after slot {0}. No majority agrees, so none is stopped: {1}. Keep a copy"
@@ -784,7 +789,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Stops the replica without answering open calls, as if the process had died. Call on the event loop. */
     public void halt() {
-        open.clear();
+        openCalls.clear();
         checkpointWaits.forget();
         stop();
     }
@@ -797,14 +802,17 @@ public final class ReplicaDriver implements ReplicaCalls {
         stopped = true;
         alarm.cancel();
         status = status.stopped("this replica has stopped; its log says why");
-        List<Consumer<Answer>> waiting = List.copyOf(open.values());
-        open.clear();
-        waiting.forEach(answer -> tell(answer, stoppedAnswer()));
-        checkpointWaits.giveUp(STOPPING);
+        List<Consumer<Answer>> waiting = List.copyOf(openCalls.values());
+        openCalls.clear();
+        waiting.forEach(answer -> deliverAnswer(answer, stoppedAnswer()));
+        checkpointWaits.giveUp(STOPPING_REASON);
     }
 
-    /** An exception while answering one client must not stop the replica or prevent other answers. */
-    private static void tell(Consumer<Answer> answer, Answer given) {
+    /**
+     * Passes an answer to a client's callback. An exception is only logged, so that it neither stops the replica nor prevents other
+     * answers.
+     */
+    private static void deliverAnswer(Consumer<Answer> answer, Answer given) {
         try {
             answer.accept(given);
         } catch (RuntimeException broken) {

@@ -1,4 +1,4 @@
-/** The format of the server program's log, and a guard against floods. Programs that embed replicas configure {@code java.util.logging} themselves. */
+/** Formats the server's log, and limits floods of messages. Programs that embed replicas configure {@code java.util.logging} themselves. */
 @NullMarked
 package io.lockservice.server.logging;
 

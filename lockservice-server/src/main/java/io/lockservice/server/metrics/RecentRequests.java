@@ -86,7 +86,8 @@ final class RecentRequests {
                 percentile(MEDIAN),
                 percentile(SLOWEST_PERCENT)));
         for (long quiet = Math.max(interval + 1, next - RequestStatsResource.MOST_SAMPLES); quiet < next; quiet++) {
-            add(new RequestStatsResource.Sample(quiet * RequestStatsResource.INTERVAL_MS, 0, 0, Double.NaN, Double.NaN));
+            add(new RequestStatsResource.Sample(
+                    quiet * RequestStatsResource.INTERVAL_MS, 0, 0, Double.NaN, Double.NaN));
         }
         // If the clock was set back, the intervals that come again replace the earlier ones.
         samples.removeIf(each -> each.atMs() >= next * RequestStatsResource.INTERVAL_MS);

@@ -80,7 +80,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
                 "lockservice.bus.strangers",
                 "envelopes",
                 "Batches of messages from another cell or a non-member, or with another replica's certificate. Look for a wrong"
- + " address, or a removed replica that still runs",
+                        + " address, or a removed replica that still runs",
                 () -> sources.bus().get().fromNonMembers());
         register.gauge(
                 "lockservice.certificate.start",
@@ -127,7 +127,10 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
 
     private static Counter quota(MeterRegistrar register, String key) {
         return register.tagged("quota", key)
-                .counter("lockservice.quota.refusals", "requests", "Requests refused because a quota was used up. The label is its key, such as quotas.nodes");
+                .counter(
+                        "lockservice.quota.refusals",
+                        "requests",
+                        "Requests refused because a quota was used up. The label is its key, such as quotas.nodes");
     }
 
     private void addProcess() {

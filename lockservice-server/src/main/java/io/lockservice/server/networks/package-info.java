@@ -1,4 +1,4 @@
-/** Sets of IP addresses, as the configuration names them. */
+/** Parses and matches the ranges of IP addresses in the configuration. */
 @NullMarked
 package io.lockservice.server.networks;
 

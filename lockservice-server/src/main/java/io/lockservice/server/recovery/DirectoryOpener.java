@@ -68,10 +68,11 @@ public final class DirectoryOpener {
                         .noneMatch(each -> each.hasDraft(name) || (each.hasName(name) && !each.isData())))
                 .toList();
         if (!names.isEmpty()) {
-            throw new UnusableDataException("The directory " + directory + " is not empty and is not a data directory of"
-                    + " lockservice (it has no file '" + DataFile.IDENTITY.fileName() + "', but "
-                    + names.stream().limit(3).collect(Collectors.joining(", "))
-                    + "): name an empty directory or one that does not exist.");
+            throw new UnusableDataException(
+                    "The directory " + directory + " is not empty and is not a data directory of"
+                            + " lockservice (it has no file '" + DataFile.IDENTITY.fileName() + "', but "
+                            + names.stream().limit(3).collect(Collectors.joining(", "))
+                            + "): name an empty directory or one that does not exist.");
         }
     }
 

@@ -111,7 +111,8 @@ public record AuditDescription(String action, String target, String reason, Map<
                     ? null
                     : new AuditDescription(action, SessionOwner.of(operation.session()));
         }
-        AuditDescription audited = new AuditDescription(operation.isForced() ? "force-" + action : action, operation.target());
+        AuditDescription audited =
+                new AuditDescription(operation.isForced() ? "force-" + action : action, operation.target());
         if (operation.request() instanceof Request.SetHistoryRule set) {
             return audited.with("versions", set.rule().versions())
                     .with("keepMs", set.rule().keepMs());
@@ -140,14 +141,16 @@ public record AuditDescription(String action, String target, String reason, Map<
     }
 
     private static AuditDescription drain(Name mark, @Nullable Content content) {
-        AuditDescription drain = new AuditDescription("drain", InstanceMark.DRAIN.instanceOf(mark).path());
+        AuditDescription drain = new AuditDescription(
+                "drain", InstanceMark.DRAIN.instanceOf(mark).path());
         String reason = content == null ? "" : Drain.of(content, 0, null).reason();
         return reason.isEmpty() ? drain : drain.with("reason", reason);
     }
 
     /** The deletion of the file that drains an instance. */
     static AuditDescription undrain(Name mark) {
-        return new AuditDescription("undrain", InstanceMark.DRAIN.instanceOf(mark).path());
+        return new AuditDescription(
+                "undrain", InstanceMark.DRAIN.instanceOf(mark).path());
     }
 
     static boolean isInAcls(Name name) {

@@ -14,9 +14,9 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Session;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
+import io.lockservice.request.NameRange;
 import io.lockservice.request.Operation;
 import io.lockservice.request.RequestKind;
-import io.lockservice.request.NameRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -108,7 +108,8 @@ final class CommandReview {
             } else if (changesAclFile(event) && !isMadeOnTheWay(event, ran)) {
                 actions.add(new AuditDescription(AuditDescription.ACL_FILE, name));
             } else if (event.type() == Event.Type.CONTENT_CHANGED && instances.containsKey(name)) {
-                actions.add(withOwner(new AuditDescription(AuditDescription.CHANGE_INSTANCE, name), instances.get(name)));
+                actions.add(
+                        withOwner(new AuditDescription(AuditDescription.CHANGE_INSTANCE, name), instances.get(name)));
             } else if (event.type() == Event.Type.NODE_DELETED && instances.containsKey(name)) {
                 actions.add(withOwner(new AuditDescription("delete-instance", name), instances.remove(name)));
             } else if (event.type() == Event.Type.NODE_DELETED

@@ -38,7 +38,8 @@ public final class OfflineDataReader implements AutoCloseable {
     private final Set<String> damage = new LinkedHashSet<>();
     private boolean isJournalDamaged;
 
-    private OfflineDataReader(Path directory, DirectoryLock lock, @Nullable Integer maxContentBytes) throws IOException {
+    private OfflineDataReader(Path directory, DirectoryLock lock, @Nullable Integer maxContentBytes)
+            throws IOException {
         this.directory = directory;
         this.lock = lock;
         identity = DirectoryIdentity.read(directory);

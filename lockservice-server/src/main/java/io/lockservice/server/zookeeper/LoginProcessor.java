@@ -169,7 +169,10 @@ final class LoginProcessor {
 
     private void audit(String login, String why) {
         caller.refused(
-                new Problem(ProblemCode.UNAUTHENTICATED, why), null, new AuditDescription("zookeeper-login", login), null);
+                new Problem(ProblemCode.UNAUTHENTICATED, why),
+                null,
+                new AuditDescription("zookeeper-login", login),
+                null);
     }
 
     private void loggedIn() {

@@ -110,7 +110,8 @@ final class KilledStartTest {
 
     private static void expectNoStartFromHalfARestore(Remains.Copy left) {
         if (DataFile.CHECKPOINTS.isIn(left.directory())) {
-            UnusableDataException refused = assertThrows(UnusableDataException.class, () -> Situation.RESTORE.start(left.directory()));
+            UnusableDataException refused =
+                    assertThrows(UnusableDataException.class, () -> Situation.RESTORE.start(left.directory()));
             assertTrue(String.valueOf(refused.getMessage()).contains("run it again"), refused.getMessage());
         }
     }

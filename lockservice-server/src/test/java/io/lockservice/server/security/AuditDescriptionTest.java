@@ -33,7 +33,9 @@ final class AuditDescriptionTest {
         Request removal = new Request.UpdateFile(znode, null, Map.of(AuditDescription.ZNODE_ACL, ""));
         Request inTransaction = new Request.Transaction(List.of(), List.of(removal), List.of());
 
-        assertEquals(List.of(new AuditDescription("set-znode-acl", znode.path())), AuditDescription.atMost(inTransaction, null, CAROL));
+        assertEquals(
+                List.of(new AuditDescription("set-znode-acl", znode.path())),
+                AuditDescription.atMost(inTransaction, null, CAROL));
         assertEquals(
                 List.of(true, false),
                 Stream.of(inTransaction, new Request.UpdateFile(znode, null, Map.of("note", "x")))

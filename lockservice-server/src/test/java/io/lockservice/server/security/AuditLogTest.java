@@ -138,7 +138,11 @@ final class AuditLogTest {
     void aRefusalIsShortAndItsControlCharactersStayText() throws IOException {
         String controls = "\n" + (char) 0x9b + (char) 0x202e + (char) 0x2028;
         try (AuditLog log = open(1_000_000)) {
-            record(log, ALICE, new AuditDescription("X".repeat(9_000), controls + "x".repeat(9_000)), "unauthenticated");
+            record(
+                    log,
+                    ALICE,
+                    new AuditDescription("X".repeat(9_000), controls + "x".repeat(9_000)),
+                    "unauthenticated");
         }
         String line = lines("audit.refusals.0.log").get(0);
         assertTrue(line.length() < 800 && line.chars().allMatch(c -> c >= ' ' && c <= '~'), line);

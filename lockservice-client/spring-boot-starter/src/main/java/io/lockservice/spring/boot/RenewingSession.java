@@ -38,7 +38,7 @@ public final class RenewingSession {
      */
     public Session get() {
         try {
-            // The client's operation timeout limits the wait.
+            // No timeout is needed here, because the client's operation timeout limits the wait.
             return BlockingCall.begin(client.loop(), keeper::current).getUninterruptibly(Long.MAX_VALUE);
         } catch (TimeoutException e) {
             throw new IllegalStateException("a wait without a limit has timed out", e);

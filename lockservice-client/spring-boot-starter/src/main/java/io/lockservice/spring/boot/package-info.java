@@ -1,18 +1,18 @@
 /**
  * Configures the client and its adapters for Spring Boot, as {@code docs/using/spring-boot.md} describes.
  *
- * <p>Each library that an application may lack has an auto-configuration of its own. Only that class, and the classes that it
- * creates, may use the library.
+ * <p>Each library that an application may lack has an auto-configuration of its own. Only that class, and the classes that it creates, may
+ * use the library.
  *
- * <p><b>Properties.</b> An empty value counts as not set. A client bean of your own gets neither the properties nor the customizers.
- * A property without effect causes a warning, but the start fails if a configured role has no election: Spring Integration is
- * missing, none of several clients is primary, or the property of the roles is mistyped.
+ * <p><b>Properties.</b> An empty value counts as not set. A client bean of your own gets neither the properties nor the customizers. A
+ * property without effect causes a warning, but the start fails if a configured role has no election: Spring Integration is missing, none
+ * of several clients is primary, or the property of the roles is mistyped.
  *
  * <p><b>Registration.</b>
  *
  * <ul>
  *   <li>{@code spring.cloud.inetutils} can choose the address. If the web server has TLS, other instances call it with {@code https}.
- *   <li>The starter asks the group {@code readiness} inside the application, and needs the {@code health} endpoint. The instance is
+ *   <li>The starter asks the health group {@code readiness} inside the application, and needs the {@code health} endpoint. The instance is
  *       down if the group would not answer with 200 to 299, if an indicator throws, or if the group times out. A hanging indicator is
  *       interrupted. A reason never has an indicator's details.
  *   <li>At the endpoint {@code serviceregistry}, {@code DOWN} means down, and with {@code UP} the instance follows readiness again.
@@ -74,7 +74,8 @@
  *       files do not reproduce, such as a random id, stays.
  *   <li>A change is also refused if a file that the import names is deleted, a post-processor or a decryption fails, a log level does
  *       not exist, or a {@code Value} gets no value. If undoing a change fails too, the change stays.
- *   <li>The trial calls the setters of a spare object once all types fit, and those of elements of lists and maps even before. So a
+ *   <li>The starter first tries a change on a spare object. It calls that object's setters once all types fit, and the setters of elements
+ *       of lists and maps even before. So a
  *       setter that writes to a static field takes effect, as does a post-processor that sets a system property or writes into an
  *       existing source. After a refusal they run with the old values again, if there were any.
  * </ul>

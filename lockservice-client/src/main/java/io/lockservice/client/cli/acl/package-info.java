@@ -1,7 +1,7 @@
 /**
- * Commands that decide who may do what: ACL files, the ACLs of nodes, and rules.
+ * The {@code lockctl} commands for permissions: ACL files, the ACLs of nodes, and ACL rules.
  *
- * <p>{@code acl test} is in {@code cli.node}, where programs of earlier releases know it.
+ * <p>{@code acl test} stays in {@code cli.node}, because its class was released there.
  */
 @NullMarked
 package io.lockservice.client.cli.acl;

@@ -1,5 +1,5 @@
 /**
- * Commands for the cell itself: status, members, leadership, backups, benchmarks, certificates and tokens.
+ * The {@code lockctl} commands that administer the cell: status, members, leadership, backups, benchmarks, certificates and tokens.
  *
  * <p>Commands for what the cell stores have their own packages. The code that creates certificates is in {@code client.certs}.
  */

@@ -1,4 +1,7 @@
-/** {@code lockctl history}, {@code diff} and {@code rollback}, and what {@code cat} needs to print an earlier version. */
+/**
+ * The {@code lockctl} commands for earlier versions of files: {@code history}, {@code diff} and {@code rollback}. {@code cat} also uses
+ * this package to print an earlier version.
+ */
 @NullMarked
 package io.lockservice.client.cli.history;
 

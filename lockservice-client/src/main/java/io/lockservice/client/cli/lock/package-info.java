@@ -1,5 +1,5 @@
 /**
- * Commands for locks and sessions, including those that run a program while a lock is held.
+ * The {@code lockctl} commands for locks and sessions, including those that run a program while a lock is held.
  *
  * <p>Starting and stopping the program is in {@code cli.program}.
  */

@@ -1,5 +1,5 @@
 /**
- * Commands for files, directories and their events.
+ * The {@code lockctl} commands for files, directories and their events.
  *
  * <p>Options and output that other commands need too are in {@code cli.shell}.
  */

@@ -1,5 +1,5 @@
 /**
- * Runs a user's program, and stops it together with all processes it has started.
+ * Runs a user's program for {@code lockctl}, and stops it together with all processes it has started.
  *
  * <p>The commands decide when a program may run, for example only while a lock is held.
  */

@@ -2,6 +2,7 @@ package io.lockservice.client.cli.registry;
 
 import io.lockservice.api.HealthyReply;
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.credentials.Pem;
 import io.lockservice.credentials.TlsKeys;
 import java.io.BufferedInputStream;
@@ -107,7 +108,7 @@ final class HealthProbe {
     /** Returns what is wrong, or an empty string if the program is healthy. The time includes the lookup of the host. */
     String problem(long timeoutMs) throws InterruptedException {
         CompletableFuture<String> outcome = new CompletableFuture<>();
-        inBackground(() -> askAll(outcome));
+        DaemonThreads.start("health attempt", () -> askAll(outcome));
         try {
             return outcome.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
@@ -122,7 +123,8 @@ final class HealthProbe {
         try {
             List<CompletableFuture<String>> answers = new ArrayList<>();
             for (InetAddress address : InetAddress.getAllByName(host)) {
-                answers.add(CompletableFuture.supplyAsync(() -> ask(address, outcome), HealthProbe::inBackground));
+                answers.add(CompletableFuture.supplyAsync(
+                        () -> ask(address, outcome), task -> DaemonThreads.start("health attempt", task)));
             }
             List<String> problems = answers.stream()
                     .map(CompletableFuture::join)
@@ -201,12 +203,6 @@ final class HealthProbe {
         } catch (IOException e) {
             // The attempt is over anyway.
         }
-    }
-
-    private static void inBackground(Runnable work) {
-        Thread thread = new Thread(work, "health attempt");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** The cell may have a private CA while the program has a public one, so both count. */

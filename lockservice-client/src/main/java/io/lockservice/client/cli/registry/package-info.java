@@ -1,5 +1,5 @@
 /**
- * Commands that register and find services.
+ * The {@code lockctl} commands that register and find services.
  *
  * <p>Starting and stopping the registered program is in {@code cli.program}.
  */

@@ -6,6 +6,7 @@ import io.lockservice.client.cli.render.Placeholder.Kind;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
@@ -36,8 +37,8 @@ final class TemplateSources {
     private final Map<String, FileCopy> copies = new HashMap<>();
     private final @Nullable AllServices all;
     private final Semaphore changes = new Semaphore(0);
-    private final HostLookups hosts =
-            new HostLookups(InetAddress::getAllByName, TemplateSources::inBackground, changes::release);
+    private final HostLookups hosts = new HostLookups(
+            InetAddress::getAllByName, task -> DaemonThreads.start("host names", task), changes::release);
 
     TemplateSources(Shell shell, LockServiceClient client, FileTemplate template) {
         this.shell = shell;
@@ -144,11 +145,5 @@ final class TemplateSources {
         if (template.uses(Kind.IP_AND_PORT)) {
             hosts.follow(template.selected(snapshot(note -> {})).map(ServiceInstance::address));
         }
-    }
-
-    private static void inBackground(Runnable lookups) {
-        Thread thread = new Thread(lookups, "host names");
-        thread.setDaemon(true);
-        thread.start();
     }
 }

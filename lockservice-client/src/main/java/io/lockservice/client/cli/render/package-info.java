@@ -1,5 +1,6 @@
 /**
- * The command that keeps a local file up to date from a template, and from services and files of the cell.
+ * The command {@code lockctl render}, which fills a template with services and files of the cell, and keeps the resulting local file up to
+ * date.
  *
  * <p>Only this package uses the template library. Starting and stopping programs is in {@code cli.program}.
  */

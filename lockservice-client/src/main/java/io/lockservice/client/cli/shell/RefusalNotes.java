@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.shell;
 
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.internal.DaemonThreads;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,9 +30,7 @@ final class RefusalNotes {
             long nowNanos = client.loop().nanoTime();
             if (nowNanos - quietFromNanos >= 0) {
                 // Standard error may be a full pipe, and the loop must go on renewing the lease.
-                Thread printer = new Thread(() -> console.note("trying again" + because), "refusal");
-                printer.setDaemon(true);
-                printer.start();
+                DaemonThreads.start("refusal", () -> console.note("trying again" + because));
             }
             quietFromNanos = nowNanos + QUIET_NANOS;
         }

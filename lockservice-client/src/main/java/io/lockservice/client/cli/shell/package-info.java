@@ -1,5 +1,5 @@
 /**
- * Shared code of all commands: options, connection to the cell, output and errors.
+ * The code that all {@code lockctl} commands share: options, connection to the cell, output and errors.
  *
  * <p>Code for a single command belongs to its topic's package.
  */

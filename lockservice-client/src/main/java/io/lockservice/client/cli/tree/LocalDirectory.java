@@ -46,7 +46,7 @@ final class LocalDirectory {
         return Files.exists(top);
     }
 
-    /** The file with this path. Throws {@link InvalidPathException} if there can be none. */
+    /** The file with this path. Throws {@link java.nio.file.InvalidPathException} if there can be none. */
     Path file(String path) {
         return path.isEmpty() ? top : LocalNames.child(file(Tree.parent(path)), Tree.leaf(path));
     }

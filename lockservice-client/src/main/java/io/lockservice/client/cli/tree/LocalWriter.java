@@ -6,8 +6,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -65,16 +63,7 @@ record LocalWriter(LocalDirectory directory) {
     /** Only its owner can enter the top, because the files of a cell may have secrets. */
     void createTop() throws IOException {
         Path top = directory.file(Tree.TOP);
-        Files.createDirectory(top, mode(top, "rwx------"));
-    }
-
-    /** Gives a new file at most these permissions, if its file system has any. */
-    static FileAttribute<?>[] mode(Path file, String permissions) {
-        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                }
-                : new FileAttribute<?>[0];
+        Files.createDirectory(top, FileReplacement.privateDirectoryMode(top));
     }
 
     void createDirectory(String path) throws IOException {

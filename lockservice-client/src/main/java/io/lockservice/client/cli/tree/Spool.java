@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.tree;
 
+import io.lockservice.client.internal.FileReplacement;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class Spool implements Closeable {
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.DELETE_ON_CLOSE),
-                LocalWriter.mode(path, "rw-------"));
+                FileReplacement.privateFileMode(path));
     }
 
     /** Returns the position of the content. */

@@ -1,4 +1,4 @@
-/** The libraries whose versions an application's build chooses. Not for programs. */
+/** Checks that the versions of Vert.x, Netty and Jackson on an application's class path fit the client. Not for programs. */
 @NullMarked
 package io.lockservice.client.internal.libraries;
 

@@ -1,4 +1,4 @@
-/** The log of the client. Not for programs. */
+/** Writes the client's log messages. Not for programs. */
 @NullMarked
 package io.lockservice.client.internal.log;
 

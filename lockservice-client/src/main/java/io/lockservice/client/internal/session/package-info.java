@@ -1,4 +1,4 @@
-/** Keeps a session for a recipe that outlives sessions. Not for programs. */
+/** Opens a new session whenever the old one ends, for recipes that outlive their sessions. Not for programs. */
 @NullMarked
 package io.lockservice.client.internal.session;
 

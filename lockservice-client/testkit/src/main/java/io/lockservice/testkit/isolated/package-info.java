@@ -1,4 +1,4 @@
-/** The classes that run in the kit's own class loader. Only they may use the client and the server. */
+/** The part of the test kit that runs in an isolated class loader. Only these classes may use the client and the server. */
 @NullMarked
 package io.lockservice.testkit.isolated;
 

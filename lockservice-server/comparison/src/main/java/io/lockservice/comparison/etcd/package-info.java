@@ -1,4 +1,4 @@
-/** Starts etcd and uses it with jetcd. Nothing here measures. */
+/** Starts etcd for the comparison, and calls it with jetcd. The measuring is done elsewhere. */
 @NullMarked
 package io.lockservice.comparison.etcd;
 

@@ -1,4 +1,4 @@
-/** Clients that generate load, and what that costs. Nothing here knows a particular system or workload. */
+/** Generates the load of the comparison, and measures what the load costs. Nothing here knows a particular system or workload. */
 @NullMarked
 package io.lockservice.comparison.load;
 

@@ -1,4 +1,4 @@
-/** Starts lockservice and uses it with its Java client. Nothing here measures. */
+/** Starts lockservice for the comparison, and calls it with its Java client. The measuring is done elsewhere. */
 @NullMarked
 package io.lockservice.comparison.lockservice;
 

@@ -1,4 +1,4 @@
-/** Measures the registry beside Consul. Both are used by plain HTTP and DNS, with the same code. */
+/** Compares the performance of the service registry with that of Consul. Both are used by plain HTTP and DNS, with the same code. */
 @NullMarked
 package io.lockservice.comparison.registry;
 

@@ -1,4 +1,4 @@
-/** The figures as tables. Nothing here starts a server. */
+/** Formats the results of the comparison as tables. Nothing here starts a server. */
 @NullMarked
 package io.lockservice.comparison.report;
 

@@ -1,4 +1,4 @@
-/** What was measured, as it is kept in a file. Medians and ratios belong in {@code report}. */
+/** The raw results of the comparison, as they are stored in a file. Medians and ratios belong in {@code report}. */
 @NullMarked
 package io.lockservice.comparison.result;
 

@@ -1,4 +1,7 @@
-/** The compared systems as this program sees them: servers that it starts, and clients that use them. Each system has a package of its own. */
+/**
+ * The common interface of the compared systems: servers that the comparison starts, and clients that call them. Each system has a package
+ * of its own.
+ */
 @NullMarked
 package io.lockservice.comparison.system;
 

@@ -1,4 +1,4 @@
-/** Processes that take turns, so that only one of them works at a time. */
+/** Lets the processes of the comparison take turns, so that only one of them works at a time. */
 @NullMarked
 package io.lockservice.comparison.turn;
 

@@ -1,4 +1,4 @@
-/** What is measured. A workload is the same for all systems, and knows none of them. */
+/** The workloads that the comparison measures. A workload is the same for all systems, and knows none of them. */
 @NullMarked
 package io.lockservice.comparison.workload;
 

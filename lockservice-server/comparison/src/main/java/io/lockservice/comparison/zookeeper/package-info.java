@@ -1,4 +1,4 @@
-/** Starts ZooKeeper, and uses it or a cell with Curator's recipes. Nothing here measures. */
+/** Starts ZooKeeper for the comparison, and runs Curator's recipes against ZooKeeper or a cell. The measuring is done elsewhere. */
 @NullMarked
 package io.lockservice.comparison.zookeeper;
 

@@ -402,10 +402,11 @@ public final class Exchange {
         }
         boolean writes = what instanceof Request.Administer || (what instanceof Request.Write && !onlyReads);
         long askedNanos = System.nanoTime();
-        Runnable gone = caller().call(call, from.reason(), transport.orderingKey(), from.timeoutMs(), maxStaleMs, answer -> {
-            server.answers().answered(what, System.nanoTime() - askedNanos);
-            onEventLoop(() -> deliver(writes, answer, next));
-        });
+        Runnable gone = caller().call(
+                        call, from.reason(), transport.orderingKey(), from.timeoutMs(), maxStaleMs, answer -> {
+                            server.answers().answered(what, System.nanoTime() - askedNanos);
+                            onEventLoop(() -> deliver(writes, answer, next));
+                        });
         if (transport.isOver()) {
             return;
         }
@@ -639,7 +640,8 @@ public final class Exchange {
     }
 
     void report(Problem problem, @Nullable Request request) {
-        AuditDescription asked = new AuditDescription(method().name(), loggedPath(), headers == null ? "" : headers.reason(), Map.of());
+        AuditDescription asked =
+                new AuditDescription(method().name(), loggedPath(), headers == null ? "" : headers.reason(), Map.of());
         caller().refused(problem, request, asked, trace());
     }
 

@@ -1,4 +1,4 @@
-/** What an exchange needs of the HTTP connection or the channel that carries its request. */
+/** The interface that hides from handlers whether a request came over an HTTP connection or a channel. */
 @NullMarked
 package io.lockservice.server.http.transport;
 

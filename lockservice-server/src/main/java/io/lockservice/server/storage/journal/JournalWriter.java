@@ -35,36 +35,36 @@ import org.jspecify.annotations.Nullable;
  * see {@link JournalCounters#queuedBytes()}.
  */
 public final class JournalWriter implements LogStore, AutoCloseable {
-    /** Maximum size at which a batch still grows. Without a limit, the callbacks could wait forever. */
-    private static final long GATHERED_BYTES = 4 << 20;
+    /** A batch takes no more records once it has this size. Without a limit, the callbacks could wait forever. */
+    private static final long MAX_BATCH_BYTES = 4 << 20;
 
-    private static final int WAITING_READS = 64;
+    private static final int MAX_WAITING_READS = 64;
     private static final int RECORD_OVERHEAD_BYTES = 32;
 
     private static final Logger LOG = System.getLogger(JournalWriter.class.getName());
 
     private final Journal journal;
     private final Executor callbacks;
-    private final ConcurrentLinkedQueue<Submitted> queue = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Submission> queue = new ConcurrentLinkedQueue<>();
     private final Thread thread;
-    private final ThreadPoolExecutor reads;
+    private final ThreadPoolExecutor readExecutor;
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private LongConsumer durable = sequence -> {};
-    private Consumer<Throwable> failure = cause -> {};
-    private LongConsumer duration = nanos -> {};
+    private LongConsumer durableCallback = sequence -> {};
+    private Consumer<Throwable> failureCallback = cause -> {};
+    private LongConsumer durationCallback = nanos -> {};
     /** The message of the last failed read. Only the reading thread uses it. */
-    private String lastUnread = "";
+    private String lastReadError = "";
 
     private volatile boolean parked;
     private volatile boolean closing;
     private volatile JournalCounters appended = new JournalCounters(0, 0, 0);
 
     /** Records that were submitted together. If {@code dropSlot} is not 0, a request to drop entries instead. */
-    private record Submitted(List<LogRecord> records, long upToSequence, long bytes, long dropSlot) {}
+    private record Submission(List<LogRecord> records, long upToSequence, long bytes, long dropSlot) {}
 
     /**
-     * Writes nothing before {@link #start}.
+     * Creates a writer, which writes nothing before {@link #start}.
      *
      * @param name the prefix of the thread names
      * @param callbacks runs all callbacks in order: the driver's event loop
@@ -72,20 +72,20 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     public JournalWriter(Journal journal, String name, Executor callbacks) {
         this.journal = journal;
         this.callbacks = callbacks;
-        this.reads = new ThreadPoolExecutor(
+        this.readExecutor = new ThreadPoolExecutor(
                 1,
                 1,
                 1,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(WAITING_READS),
+                new LinkedBlockingQueue<>(MAX_WAITING_READS),
                 task -> daemon(task, name + "-read"));
-        reads.allowCoreThreadTimeOut(true);
+        readExecutor.allowCoreThreadTimeOut(true);
         this.thread = daemon(this::run, name);
     }
 
     /** Passes the duration of each append, in nanoseconds, to {@code appended}. Call this before {@link #start}. */
     public void measure(LongConsumer appended) {
-        duration = appended;
+        durationCallback = appended;
     }
 
     /**
@@ -95,8 +95,8 @@ public final class JournalWriter implements LogStore, AutoCloseable {
      * @param whenFailed called once if the journal can no longer be used. The replica must stop
      */
     public void start(LongConsumer whenDurable, Consumer<Throwable> whenFailed) {
-        durable = whenDurable;
-        failure = whenFailed;
+        durableCallback = whenDurable;
+        failureCallback = whenFailed;
         thread.start();
     }
 
@@ -115,18 +115,18 @@ public final class JournalWriter implements LogStore, AutoCloseable {
             bytes += sizeOf(record);
         }
         queuedBytes.addAndGet(bytes);
-        add(new Submitted(records, upToSequence, bytes, 0));
+        add(new Submission(records, upToSequence, bytes, 0));
     }
 
     /** Calls {@link Journal#drop} after everything that was submitted before. */
     @Override
     public void drop(long slot) {
         if (!failed.get()) {
-            add(new Submitted(List.of(), 0, 0, slot));
+            add(new Submission(List.of(), 0, 0, slot));
         }
     }
 
-    private void add(Submitted submitted) {
+    private void add(Submission submitted) {
         queue.add(submitted);
         if (parked) {
             LockSupport.unpark(thread);
@@ -142,12 +142,12 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     @Override
     public void read(long fromSlot, int maxBytes, Consumer<List<LogEntry>> answer) {
         try {
-            reads.execute(() -> answerRead(fromSlot, maxBytes, answer));
+            readExecutor.execute(() -> answerRead(fromSlot, maxBytes, answer));
         } catch (RejectedExecutionException tooMany) {
             LOG.log(
                     Level.DEBUG,
                     "not reading the journal for a lagging peer: {0} other reads are waiting",
-                    WAITING_READS);
+                    MAX_WAITING_READS);
         }
     }
 
@@ -167,7 +167,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         closing = true;
         journal.giveUpWaiting();
         LockSupport.unpark(thread);
-        reads.shutdown();
+        readExecutor.shutdown();
         boolean interrupted = awaitEnd();
         journal.close();
         if (interrupted) {
@@ -180,7 +180,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         while (true) {
             try {
                 thread.join();
-                if (reads.awaitTermination(1, TimeUnit.MINUTES)) {
+                if (readExecutor.awaitTermination(1, TimeUnit.MINUTES)) {
                     return interrupted;
                 }
             } catch (InterruptedException again) {
@@ -192,7 +192,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     private void run() {
         List<LogRecord> batch = new ArrayList<>();
         try {
-            for (Submitted first = next(); first != null && !failed.get(); first = next()) {
+            for (Submission first = next(); first != null && !failed.get(); first = next()) {
                 if (first.dropSlot() > 0) {
                     journal.drop(first.dropSlot());
                 } else {
@@ -206,12 +206,13 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         queue.clear();
     }
 
-    private void append(Submitted first, List<LogRecord> batch) {
+    /** Writes {@code first} and the submissions behind it as one batch, and then reports them as durable. */
+    private void append(Submission first, List<LogRecord> batch) {
         long bytes = first.bytes();
         long sequence = first.upToSequence();
         batch.addAll(first.records());
-        for (Submitted more = queue.peek();
-                more != null && more.dropSlot() == 0 && bytes < GATHERED_BYTES;
+        for (Submission more = queue.peek();
+                more != null && more.dropSlot() == 0 && bytes < MAX_BATCH_BYTES;
                 more = queue.peek()) {
             queue.remove();
             batch.addAll(more.records());
@@ -221,27 +222,27 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         long start = System.nanoTime();
         journal.append(batch);
         long nanos = System.nanoTime() - start;
-        count(batch.size(), nanos);
-        duration.accept(nanos);
+        updateCounters(batch.size(), nanos);
+        durationCallback.accept(nanos);
         queuedBytes.addAndGet(-bytes);
         long upToSequence = sequence;
         callbacks.execute(() -> {
             if (!failed.get()) {
-                durable.accept(upToSequence);
+                durableCallback.accept(upToSequence);
             }
         });
     }
 
     /** Waits for the next submission. Null if the writer is closing and the queue is empty. */
-    private @Nullable Submitted next() {
-        Submitted first = queue.poll();
+    private @Nullable Submission next() {
+        Submission first = queue.poll();
         while (first == null) {
-            boolean last = closing;
+            boolean wasClosing = closing;
             // Set this before checking the queue again. A thread that adds a submission after the check then sees it
             // and wakes this thread.
             parked = true;
             first = queue.poll();
-            if (first == null && last) {
+            if (first == null && wasClosing) {
                 return null;
             }
             if (first == null) {
@@ -252,7 +253,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         return first;
     }
 
-    private void count(int records, long nanos) {
+    private void updateCounters(int records, long nanos) {
         JournalCounters before = appended;
         appended = new JournalCounters(before.records() + records, Math.max(before.slowestAppendNanos(), nanos), 0);
     }
@@ -262,7 +263,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         try {
             entries = journal.read(fromSlot, maxBytes);
         } catch (JournalCorruption | JournalFailure damaged) {
-            sayOnce(damaged);
+            logReadErrorOnce(damaged);
             entries = List.of();
         } catch (RuntimeException | Error cause) {
             fail(cause);
@@ -273,10 +274,10 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     }
 
     /** Logs each problem once, because the peer repeats its request. */
-    private void sayOnce(RuntimeException damaged) {
+    private void logReadErrorOnce(RuntimeException damaged) {
         String finding = String.valueOf(damaged.getMessage());
-        if (!finding.equals(lastUnread)) {
-            lastUnread = finding;
+        if (!finding.equals(lastReadError)) {
+            lastReadError = finding;
             LOG.log(
                     Level.WARNING,
                     "{0}: could not read old log entries for a lagging peer, which asks another replica: {1}",
@@ -287,7 +288,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
 
     private void fail(Throwable cause) {
         if (failed.compareAndSet(false, true)) {
-            callbacks.execute(() -> failure.accept(cause));
+            callbacks.execute(() -> failureCallback.accept(cause));
         }
     }
 

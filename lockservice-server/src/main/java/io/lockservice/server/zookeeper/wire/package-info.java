@@ -1,4 +1,4 @@
-/** The frames of ZooKeeper's protocol, its numbers, and the two ways in which a request fails. */
+/** The wire format of ZooKeeper's protocol: frames, operation codes and errors. */
 @NullMarked
 package io.lockservice.server.zookeeper.wire;
 

@@ -1,4 +1,4 @@
-/** Finds properties that would not do what they say. Not for applications. */
+/** Checks an application's {@code lockservice} properties at startup, and reports those that would have no effect. Not for applications. */
 @NullMarked
 package io.lockservice.spring.boot.check;
 

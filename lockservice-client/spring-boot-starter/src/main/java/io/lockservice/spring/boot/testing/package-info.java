@@ -1,4 +1,4 @@
-/** Gives the contexts of Spring tests a cell of the test kit. Not for applications. */
+/** Starts a test cell for the application context of a Spring test. Not for applications. */
 @NullMarked
 package io.lockservice.spring.boot.testing;
 

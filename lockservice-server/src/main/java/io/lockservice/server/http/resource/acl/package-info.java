@@ -1,4 +1,4 @@
-/** ACLs and their rules, and the identity of the caller. */
+/** The HTTP handlers for ACLs, ACL rules, and the identity of the caller. */
 @NullMarked
 package io.lockservice.server.http.resource.acl;
 

@@ -1,4 +1,4 @@
-/** The status of the cell, changes of its members, and backups. */
+/** The HTTP handlers for the status of the cell, changes of its members, and backups. */
 @NullMarked
 package io.lockservice.server.http.resource.cell;
 

@@ -1,4 +1,4 @@
-/** The events of the cell, as long polls and as streams. */
+/** The HTTP handlers that deliver the cell's events, as long polls and as streams. */
 @NullMarked
 package io.lockservice.server.http.resource.event;
 

@@ -1,4 +1,4 @@
-/** The earlier versions of files, the rules for keeping them, and rollbacks. */
+/** The HTTP handlers for earlier versions of files, history rules, and rollbacks. */
 @NullMarked
 package io.lockservice.server.http.resource.history;
 

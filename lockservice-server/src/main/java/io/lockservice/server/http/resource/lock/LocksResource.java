@@ -22,14 +22,21 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/locks}: acquires, releases and shows locks. {@code hasTeamRights} says whether the state decides who may use force. */
+/**
+ * Handles {@code /v1/locks}: acquires, releases and shows locks. If {@code hasTeamRights} is true, the replicated state decides who may
+ * force a release. Otherwise only operators may.
+ */
 public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaView replica) {
-    /** A replica that lags further shows holders and waiters without their origin. */
-    private static final long CATCH_UP_MS = 500;
+    /**
+     * How long a reply waits for this replica to catch up with the leader. After that, holders and waiters whose sessions are unknown here
+     * are shown without their origin (host and address).
+     */
+    private static final long CATCH_UP_TIMEOUT_MS = 500;
 
     private static final long MAX_WAIT_MS = 60_000;
     static final long MAX_LOCK_DELAY_MS = 60_000;
 
+    /** Acquires a lock for the caller's session. Replies 200 with the grant, or 202 if the session is still in the queue. */
     public void acquire(Exchange exchange) {
         exchange.queryOfNode().finish();
         Name name = exchange.name();
@@ -63,8 +70,9 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         long lockDelayMs = fields.number("lockDelayMs", 0, 0, MAX_LOCK_DELAY_MS);
         String reclaim = fields.text("reclaim", SequencersResource.MAX_SEQUENCER_CHARS);
         fields.finish();
-        Sequencer old = reclaim == null ? null : exchange.sequencer("reclaim", reclaim);
-        return new Request.Acquire(name, mode, waitMs, keepPlace, create, note == null ? "" : note, lockDelayMs, old);
+        Sequencer reclaimedSequencer = reclaim == null ? null : exchange.sequencer("reclaim", reclaim);
+        return new Request.Acquire(
+                name, mode, waitMs, keepPlace, create, note == null ? "" : note, lockDelayMs, reclaimedSequencer);
     }
 
     public void release(Exchange exchange) {
@@ -93,7 +101,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
 
     public void show(Exchange exchange) {
         Query query = exchange.queryOfNode();
-        int entries = entries(query);
+        int entries = parseMaxEntries(query);
         long maxStaleMs = query.finishWithMaxStaleMs();
         exchange.read(
                 new Request.GetLock(exchange.name(), entries),
@@ -103,15 +111,18 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                         send(exchange, answer, List.of(lock), json -> LockJson.state(json, lock, replica::originOf)));
     }
 
-    private static int entries(Query query) {
+    private static int parseMaxEntries(Query query) {
         return (int) query.number("entries", 0, 1, LockJson.MOST_ORIGINS);
     }
 
-    /** The leader's answer has no origins. This replica adds them from its own state, which may not have the newest sessions yet. */
+    /**
+     * Sends the reply, after a short wait if this replica does not know all of its sessions yet. The replica adds each session's origin
+     * from its own state, because the leader's answer lacks it.
+     */
     private void send(Exchange exchange, Answer answer, List<Reply.LockState> locks, JsonText.Writing fields) {
         Runnable send = () -> exchange.sendJson(200, answer, fields);
         if (replica.status().revision() < answer.revision() && locks.stream().anyMatch(this::hasUnknownSession)) {
-            exchange.whenApplied(answer.revision(), CATCH_UP_MS, send);
+            exchange.whenApplied(answer.revision(), CATCH_UP_TIMEOUT_MS, send);
         } else {
             send.run();
         }
@@ -128,8 +139,8 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         Query query = exchange.query();
         String prefix = query.text("prefix");
         int limit = query.limit();
-        Name after = after(exchange, query.after());
-        int entries = entries(query);
+        Name after = parseCursor(exchange, query.after());
+        int entries = parseMaxEntries(query);
         boolean contended = query.flag("contended");
         long maxStaleMs = query.finishWithMaxStaleMs();
         Request.ListLocks request = new Request.ListLocks(
@@ -137,7 +148,10 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         list(exchange, request, maxStaleMs);
     }
 
-    /** The cursor of an empty page is not for the caller to see, so this replica asks for the next page itself. */
+    /**
+     * Replies with a page of locks. If a page is empty and more follow, this replica reads the next page itself, because the caller must
+     * not see the cursor of an empty page.
+     */
     private void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
         exchange.read(request, maxStaleMs, Reply.LockPage.class, (answer, page) -> {
             if (page.locks().isEmpty() && page.next() != null) {
@@ -157,7 +171,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         });
     }
 
-    private static @Nullable Name after(Exchange exchange, String key) {
+    private static @Nullable Name parseCursor(Exchange exchange, String key) {
         try {
             return key.isEmpty() ? null : exchange.name(key);
         } catch (ProblemException e) {

@@ -1,4 +1,4 @@
-/** Sessions, and the handles and locks that they hold. */
+/** The HTTP handlers for sessions, handles and locks. */
 @NullMarked
 package io.lockservice.server.http.resource.lock;
 

@@ -1,4 +1,4 @@
-/** Health probes, metrics and the use of quotas. */
+/** The HTTP handlers for health probes, metrics and the use of quotas. */
 @NullMarked
 package io.lockservice.server.http.resource.monitoring;
 

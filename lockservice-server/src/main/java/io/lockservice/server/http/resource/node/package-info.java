@@ -1,4 +1,4 @@
-/** Files, directories and transactions. */
+/** The HTTP handlers for files, directories and transactions. */
 @NullMarked
 package io.lockservice.server.http.resource.node;
 

@@ -1,4 +1,4 @@
-/** The service registry, and its formats for Prometheus and Traefik. */
+/** The HTTP handlers for the service registry, including its formats for Prometheus and Traefik. */
 @NullMarked
 package io.lockservice.server.http.resource.service;
 
