@@ -21,7 +21,7 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
         return new Problem(ProblemCode.BAD_REQUEST, detail, new Field(field));
     }
 
-    /** A {@link ProblemCode#NO_SUCH_NODE} about {@code name}. */
+    /** A {@link ProblemCode#NO_SUCH_NODE} about {@code name}. Its text is stored, so the server fits the advice to the request. */
     public static Problem noSuchNode(Name name) {
         return new Problem(ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "'; make it first");
     }
@@ -46,9 +46,17 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
 
     /** Returns the problem for a write that would exceed a quota. {@code key} is the quota's key in the configuration. */
     public static Problem quotaExceeded(String key, String detail) {
+        String remedy = switch (key) {
+            case "quotas.principalSessions" -> "close a session";
+            case "quotas.sessionLocks" -> "release a lock";
+            case "quotas.sessionHandles" -> "close a handle";
+            case "quotas.lockWaiters" -> "try again later";
+            case "quotas.watches" -> "close a watch";
+            default -> "delete or release something";
+        };
         return new Problem(
                 ProblemCode.QUOTA_EXCEEDED,
-                detail + "; delete or release something, or ask the operators for a larger " + key,
+                detail + "; " + remedy + ", or ask the operators for a larger " + key,
                 new Quota(key));
     }
 

@@ -51,7 +51,7 @@ class NodeCommandsTest extends CommandTest {
         assertEquals("size=3", run("cat", "/ls/local/app/config").done().out());
         assertEquals("config\n", run("ls", "/ls/local/app").done().out());
         assertEquals("app/\n", run("ls").done().out());
-        run("rm", "/ls/local/app").failed(1, "not-empty");
+        run("rm", "/ls/local/app").failed(1, "or use `lockctl rm -r` (not-empty)");
         run("rm", "-r", "/ls/local/app").done();
         run("cat", "/ls/local/app/config").failed(1, "there is no node '/ls/test/app/config'");
     }

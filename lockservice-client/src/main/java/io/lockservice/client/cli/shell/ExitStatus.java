@@ -92,7 +92,10 @@ public final class ExitStatus {
                     + unknown.detail() + ")";
         }
         if (failure instanceof LockServiceException refusal) {
-            return refusal.detail();
+            // The cell's advice names parameters of the HTTP API, for which lockctl has options.
+            return refusal.detail()
+                    .replace("or use recursive=true", "or use `lockctl rm -r`")
+                    .replace("wait for it with waitMs", "wait longer with --wait");
         }
         String message = failure.getMessage();
         return failure instanceof CommandFailure && message != null ? message : failure.toString();

@@ -625,8 +625,9 @@ public final class Exchange {
     void fail(@Nullable Answer answer, Problem problem, @Nullable Request request) {
         transport.discardBody();
         report(problem, request);
-        if (wait == null || !wait.endLongReply(problem)) {
-            replies.problem(answer, withStaleRead(problem));
+        Problem fitted = request == null ? problem : RefusalAdvice.fitted(problem, request);
+        if (wait == null || !wait.endLongReply(fitted)) {
+            replies.problem(answer, withStaleRead(fitted));
         }
     }
 

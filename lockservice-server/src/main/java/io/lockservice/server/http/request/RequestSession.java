@@ -80,8 +80,7 @@ public final class RequestSession {
         if (session == null) {
             throw new ProblemException(
                     ProblemCode.SESSION_REQUIRED,
-                    "this needs a session: open one with POST /v1/sessions and name it in the header"
-                            + " Lockservice-Session");
+                    "this needs a session: name yours in the header Lockservice-Session. POST /v1/sessions opens one");
         }
         return session;
     }

@@ -317,6 +317,9 @@ paths:
       operationId: getLock
       tags: [locks]
       summary: Show who holds a lock, and who waits for it
+      description: >-
+        By default, the node of a lock exists only while the lock is in use. So a free lock usually gets 404, and nothing needs to be
+        created. A free lock on a node that stays, such as a file, gets 200 with the mode `free`.
       parameters:
         - $ref: '#/components/parameters/Entries'
         - $ref: '#/components/parameters/Consistency'
@@ -330,7 +333,7 @@ paths:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Lock'}}}
-        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: nobody holds the lock, and it has no node'}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       operationId: releaseLock
@@ -360,7 +363,7 @@ paths:
               examples:
                 released: {value: {released: true}}
                 withdrawn: {value: {withdrawn: true}}
-        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: with `force`, nobody holds the lock, and it has no node'}
         '409': {$ref: '#/components/responses/Problem', description: '`not-held`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}

@@ -75,8 +75,7 @@ public final class HandlesResource {
     public void close(Exchange exchange) {
         HandleId handle = HandleId.parse(exchange.parameter());
         if (handle == null) {
-            throw new ProblemException(
-                    ProblemCode.NOT_FOUND, "there never was such a handle; open one with POST /v1/handles");
+            throw new ProblemException(ProblemCode.NOT_FOUND, "there never was such a handle; check the id");
         }
         exchange.session().through(handle);
         Replies.command(exchange, new Request.CloseHandle(handle));

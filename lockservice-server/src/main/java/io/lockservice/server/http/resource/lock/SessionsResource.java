@@ -195,8 +195,7 @@ public final class SessionsResource {
             throw new ProblemException(ProblemCode.NOT_FOUND, "the path has no session id; put it after /v1/sessions/");
         }
         if (id.length() > MAX_ID_CHARS || !Characters.areAll(id, '!', '~')) {
-            throw new ProblemException(
-                    ProblemCode.SESSION_EXPIRED, "there never was such a session; open one with POST /v1/sessions");
+            throw new ProblemException(ProblemCode.SESSION_EXPIRED, "there never was such a session; check the id");
         }
         return id;
     }

@@ -1,0 +1,85 @@
+package io.lockservice.server.contract;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The advice at the end of a refusal fits the request that was refused. */
+final class AdviceContractTest extends ContractTest {
+    private static void expect(Answer answer, String code, String advice) {
+        assertEquals(code, answer.json().getString("code"), answer.text());
+        assertTrue(answer.json().getString("detail").endsWith(advice), answer.text());
+    }
+
+    private static Answer transaction(String operation, String component) {
+        String body = "{\"then\":[{\"op\":\"" + operation + "\",\"name\":\"" + printed(component) + "\"}]}";
+        return send("POST", "/v1/txn", body, as(open()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            GET    | /v1/locks/ls/local/none            | no-such-node    | nobody holds its lock
+            DELETE | /v1/locks/ls/local/none?force=true | no-such-node    | nobody holds its lock
+            DELETE | /v1/nodes/ls/local/none            | no-such-node    | or the name is wrong
+            DELETE | /v1/services/none/a                | no-such-node    | or the name is wrong
+            GET    | /v1/files/ls/local/none            | no-such-node    | check the name
+            GET    | /v1/nodes/ls/local/none            | no-such-node    | check the name
+            GET    | /v1/acls/ls/local/none             | no-such-node    | check the name
+            GET    | /v1/services/none/a                | no-such-node    | check the name
+            PUT    | /v1/files/ls/local/none/a          | no-such-node    | make it first
+            PUT    | /v1/nodes/ls/local/none/a          | no-such-node    | make it first
+            GET    | /v1/sessions/none                  | session-expired | it holds nothing
+            DELETE | /v1/sessions/none                  | session-expired | it holds nothing
+            POST   | /v1/sessions/none/keepalive        | session-expired | the old one held is left
+            DELETE | /v1/sessions/%20                   | session-expired | check the id
+            DELETE | /v1/handles/%20                    | not-found       | check the id
+            """)
+    void creatingIsAdvisedOnlyWhereItHelps(String method, String target, String code, String advice) {
+        expect(send(method, target, ""), code, advice);
+    }
+
+    @Test
+    void aStoredOutcomeGetsTheSameAdvice() {
+        String name = unique("late");
+        Answer first = send("DELETE", node(name), "", "Idempotency-Key: " + name);
+        write(name, "");
+        assertEquals(
+                first.text(),
+                send("DELETE", node(name), "", "Idempotency-Key: " + name).text());
+    }
+
+    @Test
+    void aWaiterWhoseLockIsDeletedNeedNotCreateIt() {
+        String name = unique("deleted");
+        granted(name, open(), "");
+        CompletableFuture<Answer> waiting = begin("PUT", lock(name), "{\"waitMs\":40000}", as(open()));
+        until("the session waits", () -> !get(lock(name)).list("waiters").isEmpty());
+        send("DELETE", node(name), "");
+        expect(ContractCell.await(waiting), "no-such-node", "ask for the lock again");
+    }
+
+    @Test
+    void adviceThatFitsOnlyOneBranchIsLeftOut() {
+        String body = """
+                {"then":[{"op":"delete","name":"/ls/local/none"}],"else":[{"op":"mkdir","name":"/ls/local/none/a"}]}
+                """;
+        expect(send("POST", "/v1/txn", body), "no-such-node", "/none'");
+    }
+
+    @Test
+    void aTransactionIsOfferedNoOptionThatItLacks() {
+        String directory = unique("full");
+        write(directory + "/a", "");
+        granted(directory + "/a", open(), "");
+        expect(transaction("delete", directory), "not-empty", "delete what is in it first");
+        expect(send("DELETE", node(directory), ""), "not-empty", "recursive=true");
+        expect(transaction("acquire", directory + "/a"), "lock-held", "; ask again later");
+        expect(acquire(directory + "/a", open(), ""), "lock-held", "with waitMs, or ask again later");
+        expect(transaction("delete", "none"), "no-such-node", "or the name is wrong");
+        expect(transaction("mkdir", "none/a"), "no-such-node", "make it first");
+    }
+}
