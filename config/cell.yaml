@@ -27,7 +27,7 @@ cell: local
 #   http    The port of the HTTP API. Required.
 #   dns     The port of the DNS server, for UDP and TCP. Default: none, and the replica has no DNS server.
 #   zookeeper  The port for programs written for ZooKeeper. It has TLS if `tls.http` is true. Default: none, and the replica has no such port.
-#   zookeeperPlain  A port without TLS beside a port `zookeeper` with TLS, so that programs can change one by one. It needs
+#   zookeeperPlain  A port without TLS beside a port `zookeeper` with TLS, so that programs can move to TLS one by one. It needs
 #           `zookeeper.plainPrincipal`. Default: none.
 #   priority  [0 to 100] The replica with the highest priority takes over as the leader once it has been fit to lead for 30 times
 #           `paxos.leaseMs`. That also undoes a `lockctl transfer` to a lower priority. Each replica reads only its own priority. A
@@ -241,7 +241,7 @@ journal:
 # writes early ones, also when it is idle or stops. After a restart it repeats only the commands after the newest.
 # Small values make restarts faster and save disk space. With large values it writes less.
 checkpoint:
-  # [1048576 to 1099511627776] Size of the commands after which a replica writes a checkpoint, unless logPercent allows more.
+  # [1048576 to 1099511627776] Size of the commands after which a replica writes a checkpoint, unless logPercent gives a larger size.
   logBytes: 67108864
   # [0 to 10000] The next checkpoint also waits until the commands have this percentage of the size of the last one.
   # With 0, a large state is written so often that this takes much of the CPU time, but the journal stays small.
@@ -275,7 +275,7 @@ disk:
   # clients can still release locks, delete nodes and close sessions.
   reserveBytes: 16777216
 
-# Scheduled backups. The leader copies its newest checkpoint to <directory>/<cell>-<revision>-<UTC time>.checkpoint and verifies
+# Scheduled backups. The leader copies its newest checkpoint to `<directory>/<cell>-<revision>-<UTC time>.checkpoint` and verifies
 # the copy.
 backup:
   # The directory for backups. It must exist on every replica: either on a disk that all of them share, or on each machine's
@@ -365,7 +365,7 @@ quotas:
   watches: 10000
 
 # Each replica writes one line of JSON for each change of members, leadership, ACLs or other callers' resources, for each
-# backup that a client downloads, and for refused callers: to <data directory>/audit/audit.0.log. Refusals, and floods of changes by
+# backup that a client downloads, and for refused callers: to `<data directory>/audit/audit.0.log`. Refusals, and floods of changes by
 # callers other than operators, have a series of files each beside it. The limits apply to each of the three series.
 #
 # Callers other than operators may fill the first half of a file of changes, and each of them a sixteenth.

@@ -20,18 +20,22 @@ class ErrorsReferenceTest {
     private static final ReferencePage PAGE = new ReferencePage("errors.md");
 
     /** The code of a new exception, as a literal or as the name of a constant. */
-    private static final String CODE = "(?:new (?:LockService|NoLeader|SessionExpired|Cell|LockLost)Exception\\(|super\\("
-            + "|CommandFailure\\.refused\\(|new CommandFailure\\([\\w.]+,)\\s*(?:\\w+\\.)?(\"[a-z-]+\"|[A-Z_]+),";
+    private static final String CODE =
+            "(?:new (?:LockService|NoLeader|SessionExpired|Cell|LockLost)Exception\\(|super\\("
+                    + "|CommandFailure\\.refused\\(|new CommandFailure\\([\\w.]+,)\\s*(?:\\w+\\.)?(\"[a-z-]+\"|[A-Z_]+),";
 
     @Test
     void theCodesOfTheCellAreCurrent() throws IOException {
         StringBuilder table = new StringBuilder("| status | code | did the write run? |\n| --- | --- | --- |\n");
         StringBuilder sections = new StringBuilder();
-        Stream.of(ProblemCode.values()).sorted(Comparator.comparingInt(ProblemCode::status)).forEach(code -> {
-            table.append("| " + code.status() + " | [`" + code.label() + "`](#" + code.label() + ") | " + hasRun(code) + " |\n");
-            sections.append("\n### " + code.label() + "\n\n**" + code.status() + ": " + code.title() + ".** "
-                    + ReferencePage.markdown(code.advice()) + "\n");
-        });
+        Stream.of(ProblemCode.values())
+                .sorted(Comparator.comparingInt(ProblemCode::status))
+                .forEach(code -> {
+                    table.append("| " + code.status() + " | [`" + code.label() + "`](#" + code.label() + ") | "
+                            + hasRun(code) + " |\n");
+                    sections.append("\n### " + code.label() + "\n\n**" + code.status() + ": " + code.title() + ".** "
+                            + ReferencePage.markdown(code.advice()) + "\n");
+                });
         PAGE.expect("codes", table.append(sections));
     }
 
@@ -55,9 +59,13 @@ class ErrorsReferenceTest {
         String sources = all.toString();
         Set<String> thrown = new TreeSet<>();
         for (String code : Set.copyOf(findAll(CODE, sources))) {
-            thrown.addAll(code.startsWith("\"") ? List.of(code.replace("\"", "")) : findAll("String " + code + " = \"([a-z-]+)\"", sources));
+            thrown.addAll(
+                    code.startsWith("\"")
+                            ? List.of(code.replace("\"", ""))
+                            : findAll("String " + code + " = \"([a-z-]+)\"", sources));
         }
         thrown.removeIf(code -> ProblemCode.ofLabel(code).isPresent());
-        assertEquals(thrown, new TreeSet<>(findAll("(?m)^- `([a-z-]+)`", PAGE.read())), "edit docs/reference/errors.md");
+        assertEquals(
+                thrown, new TreeSet<>(findAll("(?m)^- `([a-z-]+)`", PAGE.read())), "edit docs/reference/errors.md");
     }
 }

@@ -21,7 +21,9 @@ final class PackagesReferenceTest {
 
     @Test
     void core() throws IOException {
-        expect("lockservice-core", "io.lockservice",
+        expect(
+                "lockservice-core",
+                "io.lockservice",
                 new Layer("The replica", "replica"),
                 new Layer("Duties around the state", "leader|gateway|checkpoint"),
                 new Layer("The state machine", "cell"),
@@ -32,7 +34,9 @@ final class PackagesReferenceTest {
 
     @Test
     void server() throws IOException {
-        expect("lockservice-server", "io.lockservice.server",
+        expect(
+                "lockservice-server",
+                "io.lockservice.server",
                 new Layer("The program", "|metrics"),
                 new Layer("Ports", "http|zookeeper|dns|bus"),
                 new Layer("Services behind the ports", "admission|security|registry|checks"),
@@ -43,9 +47,13 @@ final class PackagesReferenceTest {
 
     @Test
     void client() throws IOException {
-        expect("lockservice-client", "io.lockservice.client",
+        expect(
+                "lockservice-client",
+                "io.lockservice.client",
                 new Layer("The command line", "cli"),
-                new Layer("Adapters and test support", "shedlock|metrics|fencing|spring|springcloud|stork|grpc|vertx|testkit|certs"),
+                new Layer(
+                        "Adapters and test support",
+                        "shedlock|metrics|fencing|spring|springcloud|stork|grpc|vertx|testkit|certs"),
                 new Layer("The implementation of LockService", "service"),
                 new Layer("Recipes", "election|coordination|registry|threadlock|shard"),
                 new Layer("Locks and files", "lock|node|txn|watch|history"),
@@ -72,16 +80,20 @@ final class PackagesReferenceTest {
             String name = findAll("(?m)^package " + root + "\\.?(.*);", source).get(0);
             int layer = layerOf(name, layers);
             for (String used : findAll("import (?:static )?" + root + "\\.([a-z0-9.]*)[A-Z]", source)) {
-                assertTrue(layerOf(used, layers) >= layer, () -> ROOT.relativize(file) + " imports from a higher layer: " + used);
+                assertTrue(
+                        layerOf(used, layers) >= layer,
+                        () -> ROOT.relativize(file) + " imports from a higher layer: " + used);
             }
             if (file.endsWith("package-info.java")) {
-                itemsByLayer.computeIfAbsent(layer, first -> new TreeMap<>())
+                itemsByLayer
+                        .computeIfAbsent(layer, first -> new TreeMap<>())
                         .put(name, ReferencePage.item(name.isEmpty() ? root : name, List.of(), firstSentence(source)));
             }
         }
         StringBuilder text = new StringBuilder("In `" + module + "`, below `" + root + "`.\n");
-        itemsByLayer.forEach((layer, items) -> text.append(layers.length == 1 ? "\n" : "\n### " + layers[layer].title() + "\n\n")
-                .append(String.join("", items.values())));
+        itemsByLayer.forEach(
+                (layer, items) -> text.append(layers.length == 1 ? "\n" : "\n### " + layers[layer].title() + "\n\n")
+                        .append(String.join("", items.values())));
         new ReferencePage("packages.md").expect(module, text);
     }
 
@@ -94,7 +106,8 @@ final class PackagesReferenceTest {
     }
 
     private static String firstSentence(String source) {
-        return findAll("(?s)/\\*\\*(.*?)(?:\\.\\s|<p>|\\*/)", source).get(0)
+        return findAll("(?s)/\\*\\*(.*?)(?:\\.\\s|<p>|\\*/)", source)
+                .get(0)
                 .replaceAll("\n \\* ?", " ")
                 .replaceAll("\\{@(?:code |link (?:[a-z]+\\.)*)([^}]*)}", "`$1`");
     }

@@ -66,7 +66,8 @@ final class ReleasedNamesTest {
     private static void expectKept(Path directory, String file, Names names, String known) throws IOException {
         try (FileSystem jar = FileSystems.newFileSystem(Release.newest().jar())) {
             // Up to version 8, the list of metrics was in the guide.
-            Path released = jar.getPath(Files.exists(jar.getPath(file)) ? file : file.replace("/reference/", "/running/"));
+            Path released =
+                    jar.getPath(Files.exists(jar.getPath(file)) ? file : file.replace("/reference/", "/running/"));
             Set<String> lost = new TreeSet<>(names.in(Files.readString(released)));
             assertTrue(lost.contains(known), known);
             lost.removeAll(names.in(Files.readString(directory.resolve(file))));

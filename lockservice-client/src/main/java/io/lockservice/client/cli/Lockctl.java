@@ -90,14 +90,16 @@ final class Lockctl {
 
     private static final String[] EXIT_STATUSES = {
         ExitStatus.DONE + ":Done.",
-        ExitStatus.REFUSED + ":Refused, for example because a lock is held or a quota is used up. Or something failed on this machine.",
+        ExitStatus.REFUSED
+                + ":Refused, for example because a lock is held or a quota is used up. Or something failed on this machine.",
         ExitStatus.USAGE + ":The command line is invalid.",
-        ExitStatus.UNREACHABLE + ":The cell is unreachable or has no leader, or a proxy or another cell answered instead. If a change may"
-            + " have been made, the message says `may have been executed`.",
+        ExitStatus.UNREACHABLE
+                + ":The cell is unreachable or has no leader, or a proxy or another cell answered instead. If a change may"
+                + " have been made, the message says `may have been executed`.",
         "4:`acl check` has warnings, or a replica did not answer it.",
         "126:The command of `lock` or `register` cannot be run.",
         ExitStatus.COMMAND_NOT_FOUND + ":The command of `lock` or `register` does not exist.",
-        INTERRUPTED + ":Interrupted."
+        "128+N:The signal with the number N has stopped lockctl. Ctrl-C gives 130."
     };
 
     /** The commands in the order of the help, without {@code completion}, which needs all others. */
@@ -217,7 +219,10 @@ final class Lockctl {
             line.addSubcommand(new CompletionCommand(console));
         }
         // Set here, because the commands would inherit the list from the annotation.
-        line.getCommandSpec().usageMessage().exitCodeListHeading("%nAll exit statuses:%n").exitCodeList(UsageMessageSpec.keyValuesMap(EXIT_STATUSES));
+        line.getCommandSpec()
+                .usageMessage()
+                .exitCodeListHeading("%nAll exit statuses:%n")
+                .exitCodeList(UsageMessageSpec.keyValuesMap(EXIT_STATUSES));
         offerStale(line, "");
         Failures failures = new Failures();
         return line.setCaseInsensitiveEnumValuesAllowed(true)

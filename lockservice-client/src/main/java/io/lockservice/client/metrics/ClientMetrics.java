@@ -89,7 +89,8 @@ public final class ClientMetrics implements MeterBinder {
                     .register(registry);
             registry("registry.age", of, from -> from.oldestMs() / 1e3)
                     .baseUnit("seconds")
-                    .description("Seconds since the cell confirmed the oldest cached service. Above 30, the cell is unreachable")
+                    .description(
+                            "Seconds since the cell confirmed the oldest cached service. Above 30, the cell is unreachable")
                     .register(registry);
             registry("registry.registrations", of, ClientRegistries::registered)
                     .tags(tags.and("state", "registered"))
@@ -108,10 +109,20 @@ public final class ClientMetrics implements MeterBinder {
 
         private void registerCache(ClientCaches caches) {
             String reads = "Reads in sessions with a cache: `hit` or `miss`";
-cacheCount(caches, "cache.reads", reads, Tags.of("result", "hit"), CacheStats::hits);
-cacheCount(caches, "cache.reads", reads, Tags.of("result", "miss"), CacheStats::misses);
-cacheCount(caches, "cache.invalidations", "Cache entries dropped because the cell invalidated them", Tags.empty(), CacheStats::invalidations);
-cacheCount(caches, "cache.evictions", "Cache entries dropped because the cache was full", Tags.empty(), CacheStats::evictions);
+            cacheCount(caches, "cache.reads", reads, Tags.of("result", "hit"), CacheStats::hits);
+            cacheCount(caches, "cache.reads", reads, Tags.of("result", "miss"), CacheStats::misses);
+            cacheCount(
+                    caches,
+                    "cache.invalidations",
+                    "Cache entries dropped because the cell invalidated them",
+                    Tags.empty(),
+                    CacheStats::invalidations);
+            cacheCount(
+                    caches,
+                    "cache.evictions",
+                    "Cache entries dropped because the cache was full",
+                    Tags.empty(),
+                    CacheStats::evictions);
             Gauge.builder(PREFIX + "cache.entries", caches, from -> from.stats().entries())
                     .tags(tags)
                     .description("Entries in the caches of all sessions")
@@ -123,7 +134,8 @@ cacheCount(caches, "cache.evictions", "Cache entries dropped because the cache w
                     .register(registry);
         }
 
-        private void cacheCount(ClientCaches caches, String name, String description, Tags more, ToLongFunction<CacheStats> count) {
+        private void cacheCount(
+                ClientCaches caches, String name, String description, Tags more, ToLongFunction<CacheStats> count) {
             FunctionCounter.builder(PREFIX + name, caches, from -> count.applyAsLong(from.stats()))
                     .tags(tags.and(more))
                     .description(description)
@@ -132,19 +144,31 @@ cacheCount(caches, "cache.evictions", "Cache entries dropped because the cache w
 
         @Override
         public void sessionEnded(boolean closedHere) {
-            count("sessions.ended", "Sessions that ended: `closed` by this program, or `expired`", Tags.of("reason", closedHere ? "closed" : "expired"), 1);
+            count(
+                    "sessions.ended",
+                    "Sessions that ended: `closed` by this program, or `expired`",
+                    Tags.of("reason", closedHere ? "closed" : "expired"),
+                    1);
         }
 
         @Override
         public void keepAlive(Outcome outcome, long nanos) {
-            time("keepalive", "Duration of keep-alives. Without events, the cell holds each for about a quarter of the lease, at most 20 s", Tags.of("outcome", label(outcome)), nanos);
+            time(
+                    "keepalive",
+                    "Duration of keep-alives. Without events, the cell holds each for about a quarter of the lease, at most 20 s",
+                    Tags.of("outcome", label(outcome)),
+                    nanos);
         }
 
         @Override
         public void operation(String method, String path, Outcome outcome, int retries, long nanos) {
             String resource = resource(path);
             Tags kind = Tags.of("method", method, "resource", resource, "outcome", label(outcome));
-            time("operations", "Duration of operations over all attempts. The outcome is `done`, `refused`, `not-done`, `unknown` or `cancelled`", kind, nanos);
+            time(
+                    "operations",
+                    "Duration of operations over all attempts. The outcome is `done`, `refused`, `not-done`, `unknown` or `cancelled`",
+                    kind,
+                    nanos);
             count("retries", "Retries of operations", Tags.of("resource", resource), retries);
         }
 
@@ -157,7 +181,11 @@ cacheCount(caches, "cache.evictions", "Cache entries dropped because the cache w
         public void lockEnded(String name, long nanos, boolean lost) {
             // A lock acquired before the metrics were bound was never added.
             held.updateAndGet(now -> Math.max(0, now - 1));
-            time("locks.hold", "How long locks were held until they were `released` or `lost`", Tags.of("end", lost ? "lost" : "released"), nanos);
+            time(
+                    "locks.hold",
+                    "How long locks were held until they were `released` or `lost`",
+                    Tags.of("end", lost ? "lost" : "released"),
+                    nanos);
         }
 
         private void time(String name, String description, Tags more, long nanos) {

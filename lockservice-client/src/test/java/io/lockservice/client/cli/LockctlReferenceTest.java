@@ -21,11 +21,14 @@ class LockctlReferenceTest {
         StringBuilder sections = new StringBuilder();
         CommandReference.subcommands(lockctl).forEach(command -> {
             String summary = command.usageMessage().description()[0].split("\\. ", 2)[0];
-            index.append("| [`" + command.name() + "`](#lockctl-" + command.name() + ") | " + ReferencePage.sentence(summary) + " |\n");
+            index.append("| [`" + command.name() + "`](#lockctl-" + command.name() + ") | "
+                    + ReferencePage.sentence(summary) + " |\n");
             sections.append(CommandReference.sections(command, "##"));
         });
         StringBuilder statuses = new StringBuilder("| status | meaning |\n| --- | --- |\n");
-        lockctl.usageMessage().exitCodeList().forEach((status, meaning) -> statuses.append("| " + status + " | " + meaning + " |\n"));
+        lockctl.usageMessage()
+                .exitCodeList()
+                .forEach((status, meaning) -> statuses.append("| " + status + " | " + meaning + " |\n"));
         PAGE.expect("index", index);
         PAGE.expect("options", CommandReference.arguments(lockctl));
         PAGE.expect("exit statuses", statuses);

@@ -157,7 +157,7 @@ public final class CommandLine {
     private static CommandSpec checkSpec() {
         return command(
                 CHECK,
-                "Checks a cell's YAML file. Opens no port and writes nothing. Exit status: 0 valid, 1 a file"
+                "Checks the file in --config. Opens no port and writes nothing. Exit status: 0 valid, 1 a file"
                         + " that it names cannot be used, 2 invalid or usage.",
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
                 option(
@@ -173,8 +173,12 @@ public final class CommandLine {
                 "Writes a backup of an earlier state from a stopped replica's data directory, and lists the writes"
                         + " that it leaves out. By default it ends before the first command that cannot be applied, or with"
                         + " the log. Does not change the directory. Exit status: 0 done, 1 refused, 2 usage.",
-                option("--data", "DIR", Path.class, "the replica's data directory"),
-                option("--to", "FILE", Path.class, "the backup: a new file, or - for standard output"),
+                option("--data", "DIR", Path.class, "the replica's data directory; required"),
+                option(
+                        "--to",
+                        "FILE",
+                        Path.class,
+                        "the backup: a new file, or - for standard output; required without --list"),
                 option("--before-slot", "SLOT", Long.class, "leave out this slot and all later ones"),
                 option(
                         "--before-time",
@@ -189,7 +193,7 @@ public final class CommandLine {
         return command(
                 RESTORE,
                 "Creates the data directory of one replica from a backup. A new cell then continues from"
-                        + " that backup. Exit status: 0 done, 1 damaged or refused, 2 usage.",
+                        + " that backup. All four options are required. Exit status: 0 done, 1 damaged or refused, 2 usage.",
                 option("--from", "CHECKPOINT", Path.class, "the backup, or - for standard input"),
                 option("--data", "DIR", Path.class, "a directory that is empty or does not exist"),
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
@@ -201,8 +205,8 @@ public final class CommandLine {
                 PUT_BACK,
                 "Restores data that a replica has set aside, and sets aside its current data instead. Stop the"
                         + " replica first. Exit status: 0 done, 1 refused, 2 usage.",
-                option("--data", "DIR", Path.class, "the replica's data directory"),
-                option("--from", "NAME", String.class, "the subdirectory to put back, such as set-aside-1"));
+                option("--data", "DIR", Path.class, "the replica's data directory; required"),
+                option("--from", "NAME", String.class, "the subdirectory to put back, such as set-aside-1; required"));
     }
 
     private static CommandSpec verifySpec() {
@@ -210,7 +214,7 @@ public final class CommandLine {
                 "verify",
                 "Reads every file of a stopped replica's data directory and says which are damaged. Changes"
                         + " nothing. Exit status: 0 all sound, 1 damaged or not readable, 2 usage.",
-                option("--data", "DIR", Path.class, "the replica's data directory"));
+                option("--data", "DIR", Path.class, "the replica's data directory; required"));
     }
 
     /** Its help lists {@code options} in this order, followed by {@code --help}. */
@@ -274,7 +278,7 @@ public final class CommandLine {
         CommandSpec spec = command(
                 "lockservice-server",
                 "A lock and name service. With --config, --replica and --data, it runs one replica. Without --config, it runs a whole"
- + " cell of three replicas in this process.",
+                        + " cell of three replicas in this process.",
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
                 option("--replica", "ID", Integer.class, "the id of this replica in that file"),
                 option("--data", "DIR", Path.class, "where the data is kept; ./data without --config"),

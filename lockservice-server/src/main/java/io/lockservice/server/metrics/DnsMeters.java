@@ -33,7 +33,10 @@ final class DnsMeters implements DnsMetrics {
             for (int code = 0; code < byCode.length; code++) {
                 byCode[code] = register.tagged("transport", label(transport))
                         .tagged("code", CODES.get(code))
-                        .counter("lockservice.dns.replies", QUERIES, "DNS replies. `servfail`: the data is older than dns.maxStaleMs. `refused`: the name is in another zone");
+                        .counter(
+                                "lockservice.dns.replies",
+                                QUERIES,
+                                "DNS replies. `servfail`: the data is older than dns.maxStaleMs. `refused`: the name is in another zone");
             }
             replies.put(transport, byCode);
         }
@@ -42,11 +45,15 @@ final class DnsMeters implements DnsMetrics {
         stale = register.counter("lockservice.dns.stale", QUERIES, "Answers from data older than dns.maxStaleMs");
         for (Dropped reason : Dropped.values()) {
             MeterRegistrar ofReason = register.tagged("reason", label(reason));
-            String description = "DNS queries that got no reply. `limited`: too many came from one network. `failed`: a bug";
+            String description =
+                    "DNS queries that got no reply. `limited`: too many came from one network. `failed`: a bug";
             dropped.put(reason, ofReason.counter("lockservice.dns.dropped", QUERIES, description));
         }
         register.gauge(
-                "lockservice.dns.connections", "connections", "Open DNS connections. At 1,000, the one that was idle longest is closed", connections::get);
+                "lockservice.dns.connections",
+                "connections",
+                "Open DNS connections. At 1,000, the one that was idle longest is closed",
+                connections::get);
     }
 
     private static String label(Enum<?> value) {

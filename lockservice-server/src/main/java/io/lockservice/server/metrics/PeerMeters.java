@@ -36,7 +36,8 @@ final class PeerMeters {
         this.self = self;
         this.strangers = MultiGauge.builder("lockservice.bus.stranger.heard")
                 .baseUnit(MeterRegistrar.BOOLEAN)
-                .description("1 for each replica of another cell that has sent to this one in the last two minutes; at most 16")
+                .description(
+                        "1 for each replica of another cell that has sent to this one in the last two minutes; at most 16")
                 .register(register.meters());
     }
 

@@ -27,7 +27,10 @@ final class ZooKeeperMeters {
                 "Requests of ZooKeeper clients that have no reply yet",
                 traffic::outstanding);
         register.counter(
-                "lockservice.zookeeper.replies", REQUESTS, "Answered requests of ZooKeeper clients, without pings", traffic::answered);
+                "lockservice.zookeeper.replies",
+                REQUESTS,
+                "Answered requests of ZooKeeper clients, without pings",
+                traffic::answered);
         register.counter(
                 "lockservice.zookeeper.reply.time",
                 MeterRegistrar.SECONDS,

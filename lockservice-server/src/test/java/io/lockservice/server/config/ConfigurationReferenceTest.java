@@ -56,7 +56,9 @@ class ConfigurationReferenceTest {
             String name = String.join(".", path);
             String value = key.group(3) != null || key.group(5) == null ? "" : key.group(5);
             keys.put(name, new Key(unwrapped(LISTED_KEY.matcher(key.group(1)).replaceAll("")), value));
-            LISTED_KEY.matcher(key.group(1)).results()
+            LISTED_KEY
+                    .matcher(key.group(1))
+                    .results()
                     .forEach(listed -> keys.put(name + "." + listed.group(1), new Key(unwrapped(listed.group(2)), "")));
         }
         return keys;
@@ -75,9 +77,13 @@ class ConfigurationReferenceTest {
             assertFalse(key.description().isEmpty(), "config/cell.yaml does not describe " + name);
             Matcher bounds = BOUNDS.matcher(key.description());
             Matcher inWords = DEFAULT.matcher(key.description());
-            String facts = inWords.find() ? markdown(inWords.group(1))
-                    : key.value().isEmpty() ? "" : "Default: `" + key.value() + "`" + inLargerUnit(name, key.value()) + ".";
-            assertTrue(!facts.isEmpty() || isSection(name, keys), name + " needs a value, 'Default: ...' or 'Required.'");
+            String facts = inWords.find()
+                    ? markdown(inWords.group(1))
+                    : key.value().isEmpty()
+                            ? ""
+                            : "Default: `" + key.value() + "`" + inLargerUnit(name, key.value()) + ".";
+            assertTrue(
+                    !facts.isEmpty() || isSection(name, keys), name + " needs a value, 'Default: ...' or 'Required.'");
             text.append((name.contains(".") ? "### " : "## ") + name + "\n\n")
                     .append(facts + (bounds.find() ? " Allowed: " + markdown(bounds.group(1)) + "." : "") + "\n\n")
                     .append(markdown(DEFAULT.matcher(bounds.replaceFirst("")).replaceFirst("")) + "\n\n");
@@ -91,7 +97,8 @@ class ConfigurationReferenceTest {
 
     /** Returns a text such as " (64 MiB)" for a round size or duration, or else an empty one. */
     private static String inLargerUnit(String name, String value) {
-        Map<Integer, String> units = name.endsWith("Bytes") ? Map.of(1 << 10, "KiB", 1 << 20, "MiB", 1 << 30, "GiB")
+        Map<Integer, String> units = name.endsWith("Bytes")
+                ? Map.of(1 << 10, "KiB", 1 << 20, "MiB", 1 << 30, "GiB")
                 : name.endsWith("Ms") ? Map.of(1_000, "s", 60_000, "min", 3_600_000, "h") : Map.of();
         return units.entrySet().stream()
                 .filter(unit -> !value.equals("0") && Long.parseLong(value) % unit.getKey() == 0)
@@ -106,7 +113,10 @@ class ConfigurationReferenceTest {
         for (Setting each : Setting.values()) {
             Key key = keys.getOrDefault(each.key(), new Key("", ""));
             assertEquals(Long.toString(each.standard()), key.value(), each.key());
-            assertEquals(List.of(each.min() + " to " + each.max()), findAll("^\\[(\\d+ to \\d+)", key.description()), each.key());
+            assertEquals(
+                    List.of(each.min() + " to " + each.max()),
+                    findAll("^\\[(\\d+ to \\d+)", key.description()),
+                    each.key());
         }
     }
 
@@ -125,7 +135,8 @@ class ConfigurationReferenceTest {
                     """);
             config.withObject("/" + prefix.replace("replicas.", "replicas.0.").replace('.', '/') + "nonsense");
             Path file = Files.writeString(directory.resolve("cell.yaml"), config.toString());
-            String refusal = assertThrows(ConfigException.class, () -> ConfigFile.read(file)).toString();
+            String refusal = assertThrows(ConfigException.class, () -> ConfigFile.read(file))
+                    .toString();
             findAll("(\\w+)", refusal.substring(refusal.lastIndexOf(':'))).forEach(key -> known.add(prefix + key));
         }
         assertEquals(known, new TreeSet<>(keys.keySet()));
@@ -138,12 +149,15 @@ class ConfigurationReferenceTest {
 
     @Test
     void theVariablesOfClientsAreCurrent() throws IOException {
-        String source = Files.readString(ReferencePage.ROOT.resolve("lockservice-client/api/src/main/java/io/lockservice/spi/Setting.java"));
-        Matcher constant = Pattern.compile("(?:/\\*\\* (.*) \\*/\\s+)?\\b[A-Z_]+\\(\"(.+)\", \"(\\w+)\"\\)").matcher(source);
+        String source = Files.readString(
+                ReferencePage.ROOT.resolve("lockservice-client/api/src/main/java/io/lockservice/spi/Setting.java"));
+        Matcher constant = Pattern.compile("(?:/\\*\\* (.*) \\*/\\s+)?\\b[A-Z_]+\\(\"(.+)\", \"(\\w+)\"\\)")
+                .matcher(source);
         StringBuilder text = new StringBuilder();
         while (constant.find()) {
             assertTrue(constant.group(1) != null, constant.group(3) + " needs a comment of one line");
-            text.append(ReferencePage.item(constant.group(3), List.of("`" + constant.group(2) + "`"), constant.group(1)));
+            text.append(
+                    ReferencePage.item(constant.group(3), List.of("`" + constant.group(2) + "`"), constant.group(1)));
         }
         PAGE.expect("variables", text);
     }

@@ -19,7 +19,13 @@ final class MetricsReferenceTest {
 
     /** The parts of the page. Each is named by the words with which its metrics begin, and the last takes the rest. */
     private static final List<String> PARTS = List.of(
-            "journal|checkpoint|backup", "bus|certificate", "answers|http|quota", "dns", "zookeeper", "service|checks", ".*");
+            "journal|checkpoint|backup",
+            "bus|certificate",
+            "answers|http|quota",
+            "dns",
+            "zookeeper",
+            "service|checks",
+            ".*");
 
     /** The labels that have a fixed set of values. */
     private static final Set<String> ENUMERATED = Set.of("kind", "status", "transport", "code", "reason");
@@ -49,14 +55,16 @@ final class MetricsReferenceTest {
     private static String item(String name, String scraped) {
         List<String> facts = new ArrayList<>(findAll("# TYPE " + name + " (.*)", scraped));
         if (name.endsWith("_seconds_max")) {
-            return ReferencePage.item(name, facts, "The longest of these times in the last two or three minutes, with the same labels");
+            return ReferencePage.item(
+                    name, facts, "The longest of these times in the last two or three minutes, with the same labels");
         }
         String labels = String.join(",", findAll("(?m)^" + name + "(?:_count)?\\{(.*)}", scraped));
         for (String label : new TreeSet<>(findAll("\\b(?!cell=|replica=)(\\w+)=", labels))) {
             String values = String.join("`, `", new TreeSet<>(findAll(label + "=\"([^\"]*)", labels)));
             facts.add("by `" + label + (ENUMERATED.contains(label) ? "`: `" + values : "") + "`");
         }
-        return ReferencePage.item(name, facts, findAll("# HELP " + name + " (.*)", scraped).get(0));
+        return ReferencePage.item(
+                name, facts, findAll("# HELP " + name + " (.*)", scraped).get(0));
     }
 
     /** Micrometer's own metrics are not generated, because some depend on the system and on the garbage collector. */
@@ -64,7 +72,8 @@ final class MetricsReferenceTest {
     void micrometersMetricsAreListed() throws IOException {
         String scraped = scrape();
         Set<String> there = new TreeSet<>(findAll("# TYPE (?!lockservice_)(.*)", scraped));
-        Set<String> listed = new TreeSet<>(findAll("(?m)^- `((?!lockservice)\\w+ \\w+)", PAGE.read().replace("` (", " ")));
+        Set<String> listed = new TreeSet<>(
+                findAll("(?m)^- `((?!lockservice)\\w+ \\w+)", PAGE.read().replace("` (", " ")));
         listed.removeIf(each -> each.matches("(jvm_gc|process_files)_.*") && !there.contains(each));
         assertEquals(there, listed, "edit \"Process and machine\" in docs/reference/metrics.md");
     }

@@ -27,11 +27,16 @@ class StarterReferenceTest {
             if (!standard.isEmpty()) {
                 facts.add("default `" + standard + "`");
             }
-            itemsByPrefix.computeIfAbsent(name.substring(0, name.lastIndexOf('.')), prefix -> new TreeMap<>())
-                    .put(name, ReferencePage.item(name, facts, property.path("description").asText()));
+            itemsByPrefix
+                    .computeIfAbsent(name.substring(0, name.lastIndexOf('.')), prefix -> new TreeMap<>())
+                    .put(
+                            name,
+                            ReferencePage.item(
+                                    name, facts, property.path("description").asText()));
         }
         StringBuilder text = new StringBuilder();
-        itemsByPrefix.forEach((prefix, items) -> text.append("\n## " + prefix + "\n\n" + String.join("", items.values())));
+        itemsByPrefix.forEach(
+                (prefix, items) -> text.append("\n## " + prefix + "\n\n" + String.join("", items.values())));
         new ReferencePage("starter.md").expect("properties", text);
     }
 }

@@ -105,7 +105,11 @@ public abstract class ListingCommand extends CellCommand {
             description = "Removes principals from an ACL. They keep their locks and handles until"
                     + " `lockctl sessions --principal PRINCIPAL --end`.")
     public static final class Remove extends ListingCommand {
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "PRINCIPAL", description = "lines of the ACL's file")
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "PRINCIPAL",
+                description = "the principals to remove, as the ACL's file lists them")
         private List<String> principals = List.of();
 
         public Remove(Shell shell) {

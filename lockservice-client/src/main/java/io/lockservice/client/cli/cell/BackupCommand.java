@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
                     + " If it takes long, standard error shows the progress. lockservice-server.jar restores backups.",
             "The download goes to lockctl-NUMBER.part. Only you can read the file. --timeout limits"
                     + " only the search for a replica. If that replica fails or is silent for 40 s, lockctl asks the"
-                    + " next one. It tries three times, or once for each address if that is more. With -, it fails instead once bytes have left."
+                    + " next one. It tries three times, or once for each address if that is more. "
+                    + "If FILE is - and it has already written bytes, it fails instead."
         })
 public final class BackupCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "the file to write, or - for standard output")

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         name = "certs",
         description = {
             "Creates a certificate authority (CA), and certificates for the replicas and clients of a cell. Works without a cell.",
-            "Without --replica and --client: for three replicas on this machine and the client operator.",
+            "Without --replica and --client, it creates them for three replicas on this machine and a client named operator.",
             "Files that exist stay as they are. Keep authority.key secret and away from the replicas: with it, anybody can create"
                     + " certificates for any name."
         })

@@ -52,7 +52,7 @@ public final class MembersCommand {
                 description = "host name or IP address for the other replicas")
         private String host = "";
 
-        @Option(names = "--bus", required = true, paramLabel = "PORT", description = "port of its event bus")
+        @Option(names = "--bus", required = true, paramLabel = "PORT", description = "its port for the other replicas")
         private int bus;
 
         @Option(names = "--http", required = true, paramLabel = "PORT", description = "port of its HTTP API")

@@ -10,7 +10,9 @@ import io.lockservice.client.cli.shell.Shell;
 import picocli.CommandLine.Command;
 
 /** {@code lockctl whoami}: shows the user's principal. */
-@Command(name = "whoami", description = "Shows your principal, which ACLs list, and whether you are an operator.")
+@Command(
+        name = "whoami",
+        description = "Shows your principal, and whether you are an operator. The principal is your name in ACLs.")
 public final class WhoamiCommand extends CellCommand {
     public WhoamiCommand(Shell shell) {
         super(shell);

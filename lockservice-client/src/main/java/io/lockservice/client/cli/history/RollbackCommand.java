@@ -32,9 +32,11 @@ import picocli.CommandLine.Parameters;
         description = {
             "Gives a file or directory the contents of a past moment. That is a new write, which can be undone"
                     + " too. It overwrites no change that somebody makes meanwhile.",
-            "One transaction holds 500 changes with 1 MiB together. A larger rollback first prints a"
-                    + " warning and the way back. One rollback covers up to 50,000 names with a history. It keeps a"
-                    + " newer node whose lock is in use, and leaves alone what a deeper rule keeps no history of."
+            "One transaction holds 500 changes with 1 MiB together. A larger rollback first prints a warning,"
+                    + " and how to undo it. One rollback covers up to 50,000 names with a history. It keeps a"
+                    + " newer node whose lock is in use, and "
+                    + "leaves alone the names below NAME whose own rule keeps no history."
+                    + ""
                     + " A dry run lists up to 1,000 changes, and does not check quotas.",
             "A moment means just after that revision or millisecond. A time without a zone is in this"
                     + " machine's zone, and today if it has no date. Ages, such as 1h30m or '2 days ago', use this"

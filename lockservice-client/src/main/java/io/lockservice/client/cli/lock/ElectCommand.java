@@ -18,7 +18,8 @@ import picocli.CommandLine.Mixin;
             "The leader is the holder of the lock NAME. COMMAND gets the same environment as with `lockctl lock`, and is"
                     + " stopped before another candidate can lead. After that, lockctl is a candidate again. If the cell is"
                     + " unreachable, also at the start, lockctl waits.",
-            "If COMMAND keeps ending within 10 s, the pause grows to half a minute. When the leadership is"
+            "If COMMAND keeps ending within 10 s, the pause before a restart"
+                    + " grows to half a minute. When the leadership is"
                     + " lost, lockctl also stops what earlier runs have left in the background, and joins the end of"
                     + " the queue."
         })

@@ -38,9 +38,11 @@ import picocli.CommandLine.Option;
                     + " briefly shows variables such as db.password; other systems refuse them. A lockctl inside"
                     + " COMMAND uses the same certificate and token file, and the replicas that were known at its"
                     + " start. So restart COMMAND after you have replaced all replicas.",
-            "The cell counts the rest of --min-hold, and a new leader goes on with it. It ends early if"
+            "After lockctl has ended, the cell keeps the lock for the rest of --min-hold, also through a change of leader."
+                    + " The hold ends early if"
                     + " COMMAND cannot be started, the lock is released by force, or the lease runs out. --permits"
-                    + " shares its semaphore with Java's DistributedSemaphore. While that is in use, another number"
+                    + " shares its semaphore with Java's DistributedSemaphore. "
+                    + "While the semaphore is in use, a call with another number of permits"
                     + " fails at once with status 1, whatever -E says.",
             "`lockctl elect` and `lockctl register` pass arguments and streams to COMMAND in the same way."
         })

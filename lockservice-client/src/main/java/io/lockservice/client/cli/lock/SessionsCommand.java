@@ -30,7 +30,9 @@ public final class SessionsCommand extends CellCommand {
     @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "only the sessions of this principal")
     private @Nullable String principal;
 
-    @Option(names = "--end", description = "ends the session, or all of the principal, and says what that has released")
+    @Option(
+            names = "--end",
+            description = "ends the session, or all sessions of --principal, and says what that has released")
     private boolean end;
 
     @Mixin

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl acl}: the parent of the commands about ACLs. */
-@Command(name = "acl", description = "Decides and shows who may do what.")
+@Command(name = "acl", description = "Sets and shows the access control lists (ACLs).")
 public final class AclCommand {
     /** Creates the command without its subcommands, which {@code Lockctl} adds. */
     public AclCommand() {}

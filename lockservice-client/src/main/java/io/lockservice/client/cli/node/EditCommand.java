@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "Opens a file in the editor that VISUAL or EDITOR names, and saves it unless somebody else has"
                     + " changed it meanwhile.",
             "It also saves nothing if the editor fails or the text is empty. Your text then stays in a"
-                    + " local file. An editor with its own window must wait, as with EDITOR='code --wait'."
+                    + " local file. An editor with its own window must wait, as with `EDITOR='code --wait'`."
         })
 public final class EditCommand extends CellCommand {
     /** No person is done this quickly. The editor has probably left its window open in the background. */
@@ -88,7 +88,7 @@ public final class EditCommand extends CellCommand {
         if (status == 0 && isHasty) {
             console()
                     .note(
-                            "the editor ended at once. If its window is still open, let it wait, as in EDITOR='code --wait'. "
+                            "the editor ended at once. If its window is still open, let it wait, as in `EDITOR='code --wait'`. "
                                     + whereTheTextIs(draft));
         } else {
             draft.delete();

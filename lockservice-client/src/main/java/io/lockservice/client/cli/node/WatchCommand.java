@@ -58,7 +58,7 @@ public final class WatchCommand extends CellCommand {
     @Option(
             names = "--since",
             paramLabel = "REVISION",
-            description = "starts after this revision of the cell; default: only new changes")
+            description = "starts after this revision, which --json prints with each event; default: only new changes")
     private @Nullable Long since;
 
     @Option(

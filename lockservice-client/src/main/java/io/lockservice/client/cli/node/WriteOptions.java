@@ -16,13 +16,13 @@ final class WriteOptions {
     @Option(
             names = "--if-match",
             paramLabel = "VERSION",
-            description = "writes only if the file has this version, such as 7.1; * for any version")
+            description = "acts only if the file has this version, such as 7.1; * for any version")
     private @Nullable String ifMatch;
 
     @Option(
             names = "--sequencer",
             paramLabel = "SEQUENCER",
-            description = "writes only while the lock of this sequencer is held")
+            description = "acts only while the lock of this sequencer is held")
     private @Nullable String sequencer;
 
     /** Adds the conditions to {@code call}. The cell refuses it if one of them does not hold. */

@@ -19,9 +19,9 @@ import picocli.CommandLine.Mixin;
         name = "register",
         description = {
             "Runs COMMAND, registers it as an instance of SERVICE while it runs, and returns its exit status.",
-            "With --health-url, it is down, and not found, unless that URL answers. If the cell is unreachable, COMMAND keeps"
+            "With --health-url, callers find the instance only while that URL answers. If the cell is unreachable, COMMAND keeps"
                     + " running, and is registered again later.",
-            "With --check instead of COMMAND, it ends at once. The cell checks the instance until `lockctl deregister`.",
+            "With --check instead of COMMAND, lockctl ends at once. The cell checks the instance until `lockctl deregister`.",
             "A restarted instance replaces its old entry at once. If two programs run as the same"
                     + " instance, clients find the later one. On TERM, lockctl deregisters the instance before it"
                     + " ends COMMAND; Ctrl-C in a terminal reaches COMMAND at once.",

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         name = "resolve",
         description = {
             "Prints the instances of a service that are up, one ADDRESS:PORT a line. The exit status is 1 if there are none.",
-            "With --watch, prints the instances and then each change: + added, ~ changed, - removed."
+            "With --watch, prints the instances and then each change: `+` added, `~` changed, `-` removed."
         })
 public final class ResolveCommand extends CellCommand {
     private static final long LOOK_MS = 1_000;

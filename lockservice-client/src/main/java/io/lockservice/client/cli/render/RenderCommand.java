@@ -29,12 +29,15 @@ import picocli.CommandLine.Parameters;
             "lockctl reads it once, at its start. It looks up hosts eight at a time, new ones first, and"
                     + " at its start waits for all of them. It leaves a hanging replica within 7 s. A change of its"
                     + " rights to files can take a minute or more to show.",
-            "`services` needs the right to list services, and reads them all after each change and every"
-                    + " 20 s, so `service` is cheaper. It has only host names of up to 63 characters in lower case,"
+            "The template's section `services` needs"
+                    + " the right to list services, and reads them all after each change and every"
+                    + " 20 s, so `service` is cheaper. "
+                    + "It lists only services whose names are host names of up to 63 characters in lower case,"
+                    + ""
                     + " because a proxy would take A-web for a-web. Without a tag, a service stays listed for an"
                     + " hour after it has lost its last instance.",
             "An instance, a tag or a file of a directory is left out if an inserted value is not one word,"
-                    + " also in three braces. So is an instance without a valid address.",
+                    + " even if the template uses three braces. So is an instance without a valid address.",
             "FILE may be a symbolic link. A new FILE follows the umask and the default ACL. If lockctl may"
                     + " not set the group, it refuses a FILE whose mode lets the group decide who can read it, or"
                     + " gives the group fewer rights than others.",

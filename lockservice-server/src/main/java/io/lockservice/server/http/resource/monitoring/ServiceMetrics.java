@@ -13,7 +13,8 @@ public final class ServiceMetrics {
     public static final String NAME = "lockservice_service_instances";
 
     /** The lines that describe the metric to Prometheus. */
-    public static final String HEADER = "# HELP " + NAME + " Registered instances, by `service` and by `status`: up, down or draining\n# TYPE " + NAME + " gauge\n";
+    public static final String HEADER = "# HELP " + NAME
+            + " Registered instances, by `service` and by `status`: up, down or draining\n# TYPE " + NAME + " gauge\n";
 
     /** The rest of a line: its other labels, and the number. */
     private static final int LINE_BYTES = 40;
