@@ -4,14 +4,15 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
+import java.util.concurrent.TimeUnit;
 
 /** The program of docs/using/locks.md. */
 class SingleJob {
-    public static void main(String[] urls) {
+    public static void main(String[] urls) throws InterruptedException {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("host-a"));
             ThreadLock lock = locks.lock("/ls/local/app/job");
-            if (!lock.tryLock()) {
+            if (!lock.tryLock(30, TimeUnit.SECONDS)) {
                 System.out.println("the lock is taken, or the cell did not answer");
                 return;
             }
