@@ -1,4 +1,5 @@
-# Tests each change, runs the other tests each night, and publishes each tag. docs/changing/release.md explains the variables and secrets.
+# Tests each change, runs the other tests each night, and publishes the site and each tag.
+# docs/changing/release.md explains the variables and secrets.
 name: CI
 
 on:
@@ -49,6 +50,31 @@ jobs:
       - *checkout
       - *micromamba
       - run: .ci/full
+
+  site:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container: *debian
+    steps:
+      - *checkout
+      - *micromamba
+      - run: docs/site/build
+      - uses: actions/upload-pages-artifact@7b1f4a764d45c48632c6b24a0339c27f5614fb0b # v4.0.0
+        with:
+          path: target/site
+
+  publish-site:
+    if: github.event_name == 'push' && github.ref == 'refs/heads/main'
+    needs: [test, site]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: github-pages
+    concurrency: site
+    permissions:
+      pages: write
+      id-token: write
+    steps:
+      - uses: actions/deploy-pages@d6db90164ac5ed86f2b6aed7e0febac5b3c0c03e # v4.0.5
 
   # Builds and tests as the README says, with the runner's own JDK and Maven. Windows runs the steps in PowerShell 7.
   platforms:
