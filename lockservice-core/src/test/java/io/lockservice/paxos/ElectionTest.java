@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogEntry;
+import io.lockservice.log.LogWindow;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
 import io.lockservice.settings.Settings;
@@ -178,6 +179,17 @@ class ElectionTest {
         follower.receive(1, 1, new PaxosMessage.Prepare(current.next(1), 2), 0);
         assertEquals(1, cell.count(PaxosMessage.Rejected.class));
         assertEquals(current, follower.promised());
+    }
+
+    /** The replica has restarted with a shorter {@code paxos.leaseMs}, and its journal does not show who holds the earlier lease. */
+    @Test
+    void aHeartbeatDoesNotShortenARecoveredLeaseOfAnUnknownHolder() {
+        ProposalNumber learned = new ProposalNumber(2, 3);
+        Acceptor acceptor = new Acceptor(2, Settings.DEFAULT, cell.node(2), new LogWindow(1 << 20));
+        acceptor.rejectBelow(learned);
+        acceptor.recovered(10_000, 0);
+        assertTrue(acceptor.heartbeat(3, new PaxosMessage.Heartbeat(learned, 1, 0, 0, 0), 0));
+        assertEquals(10_000 * MS, acceptor.leaseRestNanos(0));
     }
 
     @Test
