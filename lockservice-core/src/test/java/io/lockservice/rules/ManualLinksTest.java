@@ -58,7 +58,7 @@ final class ManualLinksTest {
         String index = Files.readString(docs.resolve("README.md"));
         assertEquals(
                 List.of(),
-                files("docs/(using|running|changing)/.*\\.md").stream()
+                files("docs/(using|running|reference|changing)/.*\\.md").stream()
                         .filter(page -> !index.contains("(" + relative(docs, page) + ")"))
                         .toList());
     }
