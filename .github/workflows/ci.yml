@@ -59,6 +59,8 @@ jobs:
       - *checkout
       - *micromamba
       - run: docs/site/build
+        env:
+          MDBOOK_OUTPUT__HTML__GIT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-pages-artifact@7b1f4a764d45c48632c6b24a0339c27f5614fb0b # v4.0.0
         with:
           path: target/site
