@@ -94,7 +94,7 @@ inline giveUp() {
     IF(callee == self, endCall())
 }
 
-// Acceptor.mayPromiseTo, promise and grant. A leader needs no lease from its own acceptor, because it gives up when that promises.
+// Acceptor.mayPromiseTo, promise and grantLeaseTo. A leader needs no lease from its own acceptor, because it gives up when that promises.
 #define willing (me.leaseRest == 0 || me.leaseHolder == from)
 inline promise(isDurable) {
     IF(number > me.promised, giveUp(); me.promised = number);

@@ -139,7 +139,7 @@ inline vote(slot, whenDurable) {
         fi)
 }
 
-// Acceptor.accept and store. A chosen entry may have left the memory, and then the acceptor acknowledges any value for its slot.
+// Acceptor.accept and storeEntry. A chosen entry may have left the memory, and then the acceptor acknowledges any value for its slot.
 #define mayAccept(slot) (self != from && sent.value[slot] && (number >= me.promised || !RULE(RejectLower)))
 inline accept(slot) {
     printf("r%d accepts %d for slot %d under %d\n", self, sent.value[slot], slot + 1, number);
@@ -148,7 +148,7 @@ inline accept(slot) {
     vote(slot, RULE(AcceptedWhenDurable))
 }
 
-// Leader.vote. The next Accept or Heartbeat has the new prefix.
+// Leader.countVote. The next Accept or Heartbeat has the new prefix.
 inline chooseNext() {
     REACH(me.journal[me.chosenSlot] != me.log[me.chosenSlot], ChosenBeforeOwnSync);
     REACH(me.chosenSlot == 1 && valueOf(me.log[0]) != valueOf(me.log[me.chosenSlot]), TwoLeadersFillTheLog);

@@ -43,7 +43,7 @@ typedef Replica {
     byte value[SLOTS], under[SLOTS]; // what it has accepted, and under which number
 
     byte promisedSlot, lastSlot, highest[SLOTS]; // Proposer
-    byte nextSlot, barrierSlot, votes[SLOTS]     // Leader
+    byte nextSlot, barrierSlot, votes[SLOTS]     // Leader, where barrierSlot is openReconfigurationSlot
 }
 Replica replicas[REPLICAS];
 
@@ -117,12 +117,12 @@ inline elect(set) {
 // Leader.reconfigured: may this leader go on with the voters that it knows now?
 #define mayContinue(isOwn) (has(me.voters, self) && (isOwn || isMajority(me.voters, sent.promisers) || !RULE(PreparedForNew)))
 
-// Leader.caughtUpTo and proposeWaiting
+// Leader.caughtUpTo and proposeQueuedCommands
 #define next max(me.nextSlot, me.chosenSlot)
 #define isCaughtUp (iAm(Elected) && me.chosenSlot >= me.promisedSlot && mayContinue(false))
 #define mayOpen ((iAm(Proposing) || isCaughtUp) && next < SLOTS && !me.barrierSlot)
 
-// Configuration.canBecome and Leader.isKnownToMajorityOf
+// Configuration.canBecome and Leader.isLogKnownToMajorityOf
 #define knowsAll(i) (replicas[i].chosenSlot >= next)
 #define canBecome(wanted) (wanted != me.voters && (size(wanted ^ me.voters) == 1 || !RULE(OneAtATime)))
 inline reconfigure(ids) {
@@ -151,7 +151,7 @@ inline accept(slot) {
     IF(isActive(proposer) && slot >= proposer.chosenSlot, proposer.votes[slot] = proposer.votes[slot] | only(self))
 }
 
-// Leader.vote and Leadership.settleConfiguration
+// Leader.countVote and Leadership.settleConfiguration
 inline chooseNext() {
     REACH(WIPE && me.voters == setOf(V3) && me.votes[me.chosenSlot] == (only(self) | only(4)), WipedReplicaDecidesAgain);
     REACH(self == 4 && !has(me.voters, 1), NewcomerSucceedsRemovedLeader);

@@ -37,7 +37,8 @@ public interface Hold extends AutoCloseable {
     /**
      * Sleeps until the lock is lost or closed, but at most this long. Use it for the pauses of your work.
      *
-     * @return false if the lock is still held. In a leader's work, a loss always ends this call with true, and not with the interrupt
+     * @return false if the lock is still held. Inside {@link LeaderWork#lead}, a loss also interrupts the thread, but this call then
+     *     returns true instead of throwing
      */
     boolean waitLost(Duration timeout) throws InterruptedException;
 
@@ -48,8 +49,8 @@ public interface Hold extends AutoCloseable {
     void onLost(Runnable listener);
 
     /**
-     * Releases the lock. Waits up to 10 s for the cell, but not on an event loop. The client then keeps trying in the background. A second
-     * call does nothing.
+     * Releases the lock, and waits up to 10 s for the cell to confirm. On an event loop, the release starts but this method does not wait.
+     * An unconfirmed release is retried in the background. A second call does nothing.
      *
      * @throws LockLostException if the lock was lost before this call, so that the work may have run without it
      */

@@ -8,7 +8,7 @@ package io.lockservice;
 @FunctionalInterface
 public interface Listener<T> {
     /**
-     * Called with the first state, and after each change.
+     * Called with the initial content or list of instances, and again after each change.
      *
      * @throws Exception if the listener fails. The client logs the exception, and calls the listener again at the next change
      */

@@ -133,9 +133,11 @@ public interface LockService extends AutoCloseable {
      * Registers an instance of a service, and returns when others can find it. It stays registered until you close the result. If it is
      * lost, in an outage for example, the client registers it again.
      *
-     * <p>A later registration of the same id and principal replaces this one at once, also from another program. The earlier registration
-     * comes back when the later one has ended. So to change an instance, register it again, and then close the old registration. If this
-     * call fails, the client withdraws whatever the cell has stored, and the earlier registration comes back within 10 s.
+     * <p>To change an instance, register it again, and then close the old {@link Registration}. A new registration with the same id and
+     * principal replaces the old one at once, even if another program makes it.
+     *
+     * <p>If the old registration is still open when the new one ends, its client registers the old instance again. That also happens,
+     * within 10 s, if this call fails: the client then withdraws whatever the cell has stored for the call.
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
@@ -170,7 +172,8 @@ public interface LockService extends AutoCloseable {
      * second if the hold came from {@link #async()}, or if the thread that took it has ended. If a hold is still open then, nothing is
      * released, and the lease runs out. The locks of the calling thread need no wait.
      *
-     * <p>This call waits up to 10 s, but not on an event loop, in a listener or in a leader's work.
+     * <p>This call blocks for up to 10 s. If it is made on an event loop, in a listener or in a leader's work, it starts the closing and
+     * returns at once.
      */
     @Override
     void close();
@@ -241,8 +244,8 @@ public interface LockService extends AutoCloseable {
         }
 
         /**
-         * How long the cell keeps the locks and registrations of a silent program: 1 s to a day, default 12 s. A holder loses its lock if
-         * it cannot reach the cell for about half of that.
+         * How long the cell keeps the locks and registrations of a program that has stopped renewing them: 1 s to a day, default 12 s. A
+         * holder loses its lock if it cannot reach the cell for about half of that.
          */
         public Builder lease(Duration lease) {
             return set(Setting.LEASE, lease);

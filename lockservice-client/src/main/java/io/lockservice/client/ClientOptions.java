@@ -36,7 +36,7 @@ public final class ClientOptions {
     private long attemptTimeoutMs = 3_000;
     private long maxBackoffMs = 2_000;
     private int connectTimeoutMs = 1_000;
-    private boolean hasOwnConnectTimeout;
+    private boolean isConnectTimeoutSet;
     private int maxConnections = 16;
     private int maxWaitingCalls = 1_024;
     private int driftPercent = 16;
@@ -65,9 +65,11 @@ public final class ClientOptions {
     }
 
     /**
-     * Uses only the cell with this id, which {@code lockctl status} shows. A restore makes a new id, and calls then fail with
-     * {@code wrong-cell-id}. By default, and with null or an empty text, the client stays with the first cell that serves it until no
-     * address answers for that cell any more. Replicas before version 9 do not check the id.
+     * Uses only the cell with this id, which {@code lockctl status} shows. A cell that is restored from a backup has a new id, so calls
+     * then fail with {@code wrong-cell-id}. Replicas before version 9 do not check the id.
+     *
+     * <p>Null or an empty text sets no id, which is the default. The client then stays with the first cell that serves it, and switches
+     * only if none of its addresses answers for that cell any more.
      *
      * @throws IllegalArgumentException if the id is not 16 hexadecimal digits
      */
@@ -77,11 +79,11 @@ public final class ClientOptions {
     }
 
     /**
-     * Passes the warning that the client has switched to another cell to {@code value}. {@code lockctl} needs this, because it has no log.
+     * Sets a listener that gets a warning when the client switches to another cell. {@code lockctl} needs this, because it has no log.
      *
      * @hidden
      */
-    public ClientOptions cellChangesTo(Consumer<String> value) {
+    public ClientOptions cellChangeListener(Consumer<String> value) {
         cellChangeListener = value;
         return this;
     }
@@ -174,9 +176,10 @@ public final class ClientOptions {
     }
 
     /**
-     * How long the client waits for one replica before it also asks another, in milliseconds; default 3,000. If the replica answers no
-     * other call either, the client waits only 300 ms, or twice the recent response time. A late answer still counts. Time to wait for a
-     * lock and to send a large body is added.
+     * How long the client waits for one replica before it also asks another, in milliseconds; default 3,000. A late answer of the first
+     * replica still counts. The time to wait for a lock and to send a large body is added.
+     *
+     * <p>If the replica answers no other call either, the client waits only 300 ms, or twice the recent response time.
      */
     public ClientOptions attemptTimeoutMs(long value) {
         attemptTimeoutMs = requirePositive(value, "attemptTimeoutMs");
@@ -196,7 +199,7 @@ public final class ClientOptions {
      */
     public ClientOptions connectTimeoutMs(int value) {
         connectTimeoutMs = (int) requirePositive(value, "connectTimeoutMs");
-        hasOwnConnectTimeout = true;
+        isConnectTimeoutSet = true;
         return this;
     }
 
@@ -303,7 +306,7 @@ public final class ClientOptions {
                 cellChangeListener);
     }
 
-    /** The {@code traceparent} of a call that this thread makes now, or null if it has none or an invalid one. */
+    /** Returns a supplier of the calling thread's {@code traceparent} header. It supplies null if there is no header, or an invalid one. */
     Supplier<@Nullable String> traceparent() {
         Supplier<@Nullable String> source = traceparent;
         return () -> {
@@ -323,8 +326,8 @@ public final class ClientOptions {
         return tls;
     }
 
-    /** The files to read again while the client is open. */
-    List<RenewedFiles<?>> files() {
+    /** Returns the certificate, key and token files that the client reloads while it is open. */
+    List<RenewedFiles<?>> credentialFiles() {
         List<RenewedFiles<?>> files = new ArrayList<>(tls.files());
         files.addAll(token.files());
         return files;
@@ -338,9 +341,9 @@ public final class ClientOptions {
      * Returns the timeout for opening an HTTP connection. The default is half of the operation timeout, which leaves the other half for the
      * request.
      */
-    int longestConnectMs() {
+    int httpConnectTimeoutMs() {
         long halfMs = Math.min(Integer.MAX_VALUE, operationTimeoutMs / 2);
-        return hasOwnConnectTimeout ? connectTimeoutMs : (int) Math.max(connectTimeoutMs, halfMs);
+        return isConnectTimeoutSet ? connectTimeoutMs : (int) Math.max(connectTimeoutMs, halfMs);
     }
 
     int maxConnections() {

@@ -52,33 +52,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connects a program to a cell. One client per process is enough. It is thread-safe, and only closing it blocks.
  *
- * <p>Methods return a Vert.x {@link Future}. Its handlers run on the caller's Vert.x context, or on the client's own thread if
- * the caller has none. They must not block there. An ordinary thread can wait with {@code future.await()}.
+ * <p>Methods return a Vert.x {@link Future}. Its handlers run on the caller's Vert.x context, or on the client's own thread if the caller
+ * has none. They must not block there. An ordinary thread can wait with {@code future.await()}.
  *
- * <p>If a replica is down or has no leader, an operation is retried at the other replicas, with growing pauses, until its
- * deadline. All attempts of a write carry the same {@code Idempotency-Key}, so that it is executed only once. If an operation
- * fails, {@link LockServiceException#outcomeUnknown()} tells whether it may have been executed.
+ * <p>If a replica is down or has no leader, an operation is retried at the other replicas, with growing pauses, until its deadline. All
+ * attempts of a write carry the same {@code Idempotency-Key}, so that it is executed only once. If an operation fails,
+ * {@link LockServiceException#outcomeUnknown()} tells whether it may have been executed.
  *
- * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe stops, the locks stay until
- * the leases end. The client's threads, and those that its callbacks start, are daemon threads. The JVM still waits up to 10 s for a
- * {@code close()} that has returned at once, and for a leader's {@code revoked}. If such calls follow each other without a pause,
- * close the client to let the JVM end.
+ * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe stops, the locks stay until the
+ * leases end. The client's threads, and those that its callbacks start, are daemon threads. The JVM still waits up to 10 s for a
+ * {@code close()} that has returned at once, and for a leader's {@code revoked}. If such calls keep following each other, they keep the JVM
+ * running until you close the client.
  */
 public final class LockServiceClient implements AutoCloseable {
     /** How often to check whether the machine was suspended while no one is calling, in milliseconds. */
-    private static final long WAKE_CHECK_MS = 250;
+    private static final long SUSPEND_CHECK_INTERVAL_MS = 250;
 
     /** The most calls that can wait on one channel, even if the options allow more. */
     private static final int MAX_WAITS_PER_CHANNEL = 896;
 
-    private static final int KEY_BYTES = 12;
+    private static final int IDEMPOTENCY_PREFIX_BYTES = 12;
     private static final int HOSTS_REFRESH_MS = 1_000;
 
     /**
      * How long a task may block the client's event loop before Vert.x warns. It is generous, because the first call loads classes, which
      * takes seconds on a busy machine.
      */
-    private static final long MAX_FIRST_CALL_SECONDS = 15;
+    private static final long BLOCKED_LOOP_WARNING_SECONDS = 15;
 
     private final WatchedLoop loop;
     private final Transport transport;
@@ -100,7 +100,7 @@ public final class LockServiceClient implements AutoCloseable {
     private long epoch = -1;
     private long nextLeaseCheckNanos;
     private final AtomicReference<@Nullable Promise<Void>> shutdownPromise = new AtomicReference<>();
-    private boolean isWakeCheckScheduled;
+    private boolean isSuspendCheckScheduled;
     private boolean closed;
 
     LockServiceClient(
@@ -141,34 +141,34 @@ public final class LockServiceClient implements AutoCloseable {
      */
     public static LockServiceClient connectForFewCalls(ClientOptions options) {
         Loop loop = new ThreadLoop(System::nanoTime, System::currentTimeMillis);
-        Transport transport = new SocketTransport(options.tls(), options.longestConnectMs());
+        Transport transport = new SocketTransport(options.tls(), options.httpConnectTimeoutMs());
         LockServiceClient client = new LockServiceClient(loop, transport, options, newRandomness(), null);
-        if (!options.files().isEmpty()) {
-            client.credentialRenewal = Renewal.begin(options.files());
+        if (!options.credentialFiles().isEmpty()) {
+            client.credentialRenewal = Renewal.begin(options.credentialFiles());
         }
         return client;
     }
 
     private static LockServiceClient create(ClientOptions options) {
-        Vertx ownedVertx = options.vertx() == null ? ownVertx() : null;
+        Vertx ownedVertx = options.vertx() == null ? createOwnVertx() : null;
         Vertx vertx = options.vertx() == null ? ownedVertx : options.vertx();
         if (vertx == null) {
             throw new IllegalStateException("no Vert.x");
         }
         VertxLoop loop = new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis);
-        LockServiceClient client =
-                new LockServiceClient(loop, transport(vertx, loop, options), options, newRandomness(), ownedVertx);
-        if (!options.files().isEmpty()) {
-            client.credentialRenewal = Renewal.begin(vertx, options.files());
+        LockServiceClient client = new LockServiceClient(
+                loop, createTransport(vertx, loop, options), options, newRandomness(), ownedVertx);
+        if (!options.credentialFiles().isEmpty()) {
+            client.credentialRenewal = Renewal.begin(vertx, options.credentialFiles());
         }
         return client;
     }
 
-    private static Transport transport(Vertx vertx, VertxLoop loop, ClientOptions options) {
+    private static Transport createTransport(Vertx vertx, VertxLoop loop, ClientOptions options) {
         Transport http = new HttpTransport(
                 vertx,
                 options.tls(),
-                options.longestConnectMs(),
+                options.httpConnectTimeoutMs(),
                 Map.of(
                         Lane.KEEP_ALIVE, options.maxWaitingCalls(),
                         Lane.CALL, options.maxConnections(),
@@ -194,7 +194,7 @@ public final class LockServiceClient implements AutoCloseable {
             if (closed) {
                 return Future.failedFuture(new IllegalStateException("this client is closed"));
             }
-            ApiCall<SessionApi.Opened> open = sessionOptions.opening(host.get());
+            ApiCall<SessionApi.Opened> open = sessionOptions.toOpenSessionCall(host.get());
             Future<Session> opening = failover.start(open.operation())
                     .future()
                     .map(answered ->
@@ -222,7 +222,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Same as {@link #begin(Operation)}. {@code interim} gets the replies that a channel pushes before the answer, on the loop.
+     * Same as {@link #begin(Operation)}. If the replica pushes interim replies over the WebSocket channel before its final answer,
+     * {@code interim} gets them on the client's loop.
      *
      * @hidden
      */
@@ -278,7 +279,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Whether a further call that waits at the cell would be sent at once. Call this on the {@link #loop}.
+     * Whether the client is below its limit of waiting calls, so that another long poll would be sent at once. Call this on the
+     * {@link #loop}.
      *
      * @hidden
      */
@@ -315,7 +317,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * The members that this client has reached without being configured with them. Thread-safe.
+     * Returns the addresses of the replicas that this client has discovered and reached, apart from the configured ones. Thread-safe.
      *
      * @hidden
      */
@@ -404,7 +406,7 @@ public final class LockServiceClient implements AutoCloseable {
                     .toList());
             long leftMs = 0;
             for (Session session : sessions) {
-                if (session.hasWork()) {
+                if (session.hasUnfinishedWork()) {
                     leftMs = Math.max(leftMs, settings.operationTimeoutMs());
                 } else {
                     session.stopRenewal();
@@ -443,7 +445,10 @@ public final class LockServiceClient implements AutoCloseable {
         return ownedVertx == null ? Future.succeededFuture() : ownedVertx.close();
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in a callback from this client. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in a callback from this client, it
+     * starts the shutdown and returns at once.
+     */
     @Override
     public void close() {
         Future<Void> end = startShutdown();
@@ -455,9 +460,10 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Waits up to 10 s until something is closed, or until this thread is interrupted; for recipes. An interrupt from before
-     * the call does not end the wait. Does not wait if the caller itself may hold up the closing: on a Vert.x thread, and in a
-     * callback from this client.
+     * Waits up to 10 s for {@code end}, the future of a recipe's shutdown. An interrupt during the call ends the wait, but an earlier one
+     * does not.
+     *
+     * <p>On a Vert.x thread or in a callback from this client, this method returns at once, because a wait could block the shutdown itself.
      *
      * @return false if closing failed or took too long
      */
@@ -468,7 +474,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /** Makes the shutdown of this client wait for {@code end}, the closing of one session. */
-    void awaitAtClose(Future<Void> end) {
+    void trackClosingSession(Future<Void> end) {
         closingSessions.add(end);
         end.onComplete(ignored -> closingSessions.remove(end));
     }
@@ -477,7 +483,7 @@ public final class LockServiceClient implements AutoCloseable {
         return failover;
     }
 
-    void ended(Session session, boolean closedHere) {
+    void onSessionEnded(Session session, boolean closedHere) {
         sessions.remove(session);
         observers.tell(observer -> observer.sessionEnded(closedHere));
     }
@@ -487,7 +493,7 @@ public final class LockServiceClient implements AutoCloseable {
         Session session = new Session(this, settings.driftPercent(), sessionOptions, opened, firstSentNanos);
         sessions.add(session);
         scheduleLeaseCheck(session.safeUntilNanos());
-        scheduleWakeCheck();
+        scheduleSuspendCheck();
         session.begin();
         return session;
     }
@@ -515,12 +521,12 @@ public final class LockServiceClient implements AutoCloseable {
         nextLeaseCheckNanos = nowNanos + Math.min(nextNanos, Long.MAX_VALUE / 2);
     }
 
-    private void scheduleWakeCheck() {
-        if (!isWakeCheckScheduled && !sessions.isEmpty()) {
-            isWakeCheckScheduled = true;
-            loop.after(WAKE_CHECK_MS, () -> {
-                isWakeCheckScheduled = false;
-                scheduleWakeCheck();
+    private void scheduleSuspendCheck() {
+        if (!isSuspendCheckScheduled && !sessions.isEmpty()) {
+            isSuspendCheckScheduled = true;
+            loop.after(SUSPEND_CHECK_INTERVAL_MS, () -> {
+                isSuspendCheckScheduled = false;
+                scheduleSuspendCheck();
             });
         }
     }
@@ -547,14 +553,14 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private static Failover.Chance newRandomness() {
-        byte[] bytes = new byte[KEY_BYTES];
+        byte[] bytes = new byte[IDEMPOTENCY_PREFIX_BYTES];
         new SecureRandom().nextBytes(bytes);
         return new Failover.Chance(
                 new Random(), Base64.getUrlEncoder().withoutPadding().encodeToString(bytes) + ".");
     }
 
     /** Creates a small Vert.x instance with daemon threads. It does not cache host names, because replicas may move to other addresses. */
-    private static Vertx ownVertx() {
+    private static Vertx createOwnVertx() {
         return Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(1)
                 .setWorkerPoolSize(1)
@@ -562,7 +568,7 @@ public final class LockServiceClient implements AutoCloseable {
                 .setUseDaemonThread(true)
                 // Resolving files on the class path would need a temporary directory.
                 .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
-                .setMaxEventLoopExecuteTime(MAX_FIRST_CALL_SECONDS)
+                .setMaxEventLoopExecuteTime(BLOCKED_LOOP_WARNING_SECONDS)
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
                 .setAddressResolverOptions(
                         new AddressResolverOptions().setCacheMaxTimeToLive(0).setHostsRefreshPeriod(HOSTS_REFRESH_MS)));

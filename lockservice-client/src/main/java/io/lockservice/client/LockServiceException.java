@@ -40,7 +40,7 @@ public class LockServiceException extends RuntimeException {
         return response;
     }
 
-    LockServiceException saidBy(Response answer) {
+    LockServiceException withResponse(Response answer) {
         response = answer;
         return this;
     }

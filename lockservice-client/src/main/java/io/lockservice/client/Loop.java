@@ -89,8 +89,8 @@ public interface Loop {
             }));
         } catch (RejectedExecutionException e) {
             IllegalStateException closed = new IllegalStateException("this client is closed", e);
-            // Run the work anyway: an object that has already ended answers at once. Any other work needs the loop, and
-            // fails.
+            // The loop is closed, so run the work on this thread. Work on an object that has already ended completes at
+            // once. Any other work needs the loop, and fails.
             execute(() -> start(work)
                     .onComplete(
                             promise::tryComplete,

@@ -36,7 +36,7 @@ public record Operation(
         boolean isWrite,
         Timing timing,
         boolean isKeyNew) {
-    /** An operation whose key, if it has one, may have been sent before and may be sent again. */
+    /** Creates an operation with {@code isKeyNew} set to false: its idempotency key, if it has one, may have been sent before. */
     public Operation(
             HttpMethod method,
             String path,
@@ -146,9 +146,11 @@ public record Operation(
     }
 
     /**
-     * Returns a repeat of this write, which finds out whether the first attempt was executed. It has the key of the failed write, and is
-     * retried only while the cell is sure to remember the outcome. After that it fails with an {@link OutcomeUnknownException} again,
-     * because the cell's answer would no longer tell anything about the first attempt.
+     * Returns a copy that repeats a write whose outcome is unknown, with the same idempotency key. The cell answers with the first outcome,
+     * or executes the write if it never arrived.
+     *
+     * <p>This works within {@link #REPEATABLE} after the first attempt. Later the copy fails with an {@link OutcomeUnknownException} again,
+     * because the cell may have forgotten the outcome.
      */
     public Operation settling(OutcomeUnknownException unknown) {
         return new Operation(

@@ -27,7 +27,7 @@ public final class Problems {
         String detail = said.detail().isEmpty()
                 ? "the answer had status " + response.status() + " and no detail"
                 : said.detail();
-        return exception(code, detail, said).saidBy(response);
+        return exception(code, detail, said).withResponse(response);
     }
 
     /** The same as {@link #of(Response)}, for a write of which an earlier attempt may have been executed. */
@@ -39,7 +39,7 @@ public final class Problems {
                                 refusal.code(),
                                 refusal.detail() + ". An earlier attempt of this write may have been executed",
                                 true)
-                        .saidBy(response)
+                        .withResponse(response)
                 : refusal;
     }
 
@@ -50,7 +50,7 @@ public final class Problems {
             Response said = refusal.response();
             if (said != null) {
                 return exception(refusal.code(), name + " is not free: " + refusal.detail(), Refusal.of(failure))
-                        .saidBy(said);
+                        .withResponse(said);
             }
         }
         return failure;

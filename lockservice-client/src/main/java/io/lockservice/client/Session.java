@@ -73,14 +73,14 @@ public final class Session {
     private Loop.@Nullable Timer stateTimer;
     private long stateTimerNanos;
     private volatile @Nullable Long lingersUntilNanos;
-    private volatile boolean isClosedHere;
+    private volatile boolean isClosedByProgram;
     private final Set<SessionListener> listenersOfProgram = ConcurrentHashMap.newKeySet();
 
     /** When {@link #isSafe} returned false, by {@link Loop#nanoTime}; null if its latest answer was true. */
     private volatile @Nullable Long reportedUnsafeNanos;
 
-    /** Work that may still use what the session holds. */
-    private final List<Future<?>> protectedWork = new ArrayList<>(0);
+    /** The work that {@link #keepLocksUntil} has registered. While any of it runs, closing the session does not release the locks. */
+    private final List<Future<?>> workUnderLocks = new ArrayList<>(0);
 
     private boolean isRenewed = true;
 
@@ -164,7 +164,7 @@ public final class Session {
         return client;
     }
 
-    /** The state at this moment, by the clock. */
+    /** Returns the session's state at this moment. It is computed from the lease and the local clock, without a request. */
     public State state() {
         return lease.stateAt(loop.nanoTime(), loop.sleptNanos());
     }
@@ -177,14 +177,14 @@ public final class Session {
     }
 
     /**
-     * Whether the program would know of a loss since {@code sinceNanos}: it has closed the session, has a listener on it, or was told by
-     * {@link #isSafe} that the session is not safe.
+     * Whether the program would know if the session had lost its locks. That is so if the program has closed the session, has a listener on
+     * it, or has got false from {@link #isSafe} at or after {@code sinceNanos}.
      *
      * @hidden
      */
     public boolean isLossKnown(long sinceNanos) {
         Long toldNanos = reportedUnsafeNanos;
-        return isClosedHere || !listenersOfProgram.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
+        return isClosedByProgram || !listenersOfProgram.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
     }
 
     /** How long {@link #isSafe()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
@@ -220,7 +220,8 @@ public final class Session {
 
     /** Removes a listener. */
     public void removeListener(SessionListener listener) {
-        // If the session is not safe, keep the record of the listener, because it has already told the program.
+        // If the session is not safe, the listener has already warned the program. Keep it in this set then, so that
+        // isLossKnown stays true.
         if (state() == State.SAFE) {
             listenersOfProgram.remove(listener);
         }
@@ -282,7 +283,8 @@ public final class Session {
     }
 
     /**
-     * Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop.
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop, it starts the shutdown and returns at
+     * once.
      *
      * @return the future of {@link #shutdown}
      */
@@ -298,11 +300,11 @@ public final class Session {
                     new SessionExpiredException(SessionExpiredException.CLOSED, "this program closed session " + id);
             Promise<Void> done = Promise.promise();
             closeResult = done.future();
-            isClosedHere = true;
+            isClosedByProgram = true;
             markEnded(cause);
-            client.awaitAtClose(closeResult);
-            Future<Void> ended = hasWork() ? warnOfUnfinishedWork() : endInTheCell();
-            // The request to the cell comes first, because a listener may hang or end the process.
+            client.trackClosingSession(closeResult);
+            Future<Void> ended = hasUnfinishedWork() ? warnOfUnfinishedWork() : endInTheCell();
+            // Call the listeners only after the request to the cell, because a listener may hang or end the process.
             loop.within(CLOSE_NOTIFY_TIMEOUT_MS, ended).onComplete(ignored -> {
                 notifyEnded(cause);
                 ended.onComplete(done);
@@ -312,15 +314,17 @@ public final class Session {
     }
 
     /**
-     * Keeps the session's locks from being released while {@code work} runs: if the session is closed before, its lease is left to run out.
-     * A client that closes renews the lease meanwhile, up to its operation timeout. Thread-safe.
+     * Keeps the session's locks from being released until {@code work} is complete. If the session is closed earlier, the cell is not told,
+     * and the lease runs out instead. Thread-safe.
+     *
+     * <p>If the whole client is closed, it first waits for the work up to its operation timeout, and renews the lease meanwhile.
      *
      * @hidden
      */
-    public void protect(Future<?> work) {
+    public void keepLocksUntil(Future<?> work) {
         loop.execute(() -> {
-            protectedWork.removeIf(Future::isComplete);
-            protectedWork.add(work);
+            workUnderLocks.removeIf(Future::isComplete);
+            workUnderLocks.add(work);
         });
     }
 
@@ -331,11 +335,11 @@ public final class Session {
      * @hidden
      */
     public void leaveToExpire() {
-        protect(Promise.promise().future());
+        keepLocksUntil(Promise.promise().future());
     }
 
-    boolean hasWork() {
-        return protectedWork.stream().anyMatch(work -> !work.isComplete());
+    boolean hasUnfinishedWork() {
+        return workUnderLocks.stream().anyMatch(work -> !work.isComplete());
     }
 
     private Future<Void> warnOfUnfinishedWork() {
@@ -362,8 +366,8 @@ public final class Session {
     }
 
     /**
-     * If this session is closed before {@link Loop#elapsedNanos} reaches {@code nanos}, the cell keeps it and its locks until then, also
-     * after this process has ended. At most a day ahead. Thread-safe.
+     * Makes the cell keep this session and its locks until the time {@code nanos}, even if the session is closed earlier and this process
+     * then ends. The time is on the clock of {@link Loop#elapsedNanos}, and at most a day ahead. Thread-safe.
      *
      * @hidden
      */
@@ -372,8 +376,8 @@ public final class Session {
     }
 
     /**
-     * Stops renewing the lease, so that the session ends with it at the latest. For recipes that stop their work before they
-     * close the session: the session must not live on if that takes long.
+     * Stops renewing the lease, so that the session expires unless it is closed first. A recipe calls this before it waits for its work to
+     * stop, so that hanging work cannot keep the session alive.
      */
     public void stopRenewal() {
         loop.execute(() -> {
@@ -437,8 +441,8 @@ public final class Session {
     }
 
     /**
-     * Compares the clock with the state that was last reported, and calls the listeners for every change since, without
-     * skipping a state.
+     * Calls the listeners for each change of the session's {@link State} since they were last called. No state is skipped: if a safe
+     * session has expired by the clock, they are first told of the jeopardy.
      */
     void checkLease() {
         if (endReason != null) {
@@ -460,7 +464,7 @@ public final class Session {
             listeners.tellAll(listener -> listener.safe(this));
             calls.safe();
         }
-        armTimer();
+        scheduleStateTimer();
     }
 
     private String whyNotRenewed() {
@@ -475,7 +479,7 @@ public final class Session {
         return lease.endNanos();
     }
 
-    private void armTimer() {
+    private void scheduleStateTimer() {
         long nowNanos = loop.nanoTime();
         long nanos = lease.nextChangeNanos(nowNanos, loop.sleptNanos());
         if (stateTimer != null) {
@@ -509,8 +513,8 @@ public final class Session {
         endReason = cause;
         lease.end();
         keepAlives.stop();
-        armTimer();
-        client.ended(this, cause.closedHere());
+        scheduleStateTimer();
+        client.onSessionEnded(this, cause.closedHere());
     }
 
     private void notifyEnded(SessionExpiredException cause) {

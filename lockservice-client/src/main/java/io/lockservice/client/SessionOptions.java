@@ -105,9 +105,12 @@ public record SessionOptions(
      * Returns a copy with a cache of up to 5,000 entries and 16 MiB. Repeated reads are then answered locally, and are never stale. The
      * cache has contents, stats, lists of children, and the absence of a node.
      *
-     * <p>The cell counts an evicted entry until its node changes. Beyond its limit of 10,000, reads go to the cell. A session does not
-     * cache a node that it is changing or whose lock it waits for, nor the directories above. If that call is cancelled or its outcome is
-     * unknown, the node stays uncached until {@link Operation#settling} finds the outcome, or else for the rest of the session.
+     * <p>The cell tracks at most 10,000 cached entries per session, and further reads are not cached. An entry that the client has evicted
+     * counts towards that limit until its node changes.
+     *
+     * <p>A session does not cache a node that it is changing or whose lock it waits for, nor the directories above. If that call is
+     * cancelled or its outcome is unknown, the node stays uncached until {@link Operation#settling} finds the outcome, or else for the rest
+     * of the session.
      */
     public SessionOptions withCache() {
         return withCache(DEFAULT_CACHE_LIMITS);
@@ -118,7 +121,7 @@ public record SessionOptions(
         return new SessionOptions(clientName, leaseMs, metadata, graceMs, value);
     }
 
-    ApiCall<SessionApi.Opened> opening(String host) {
+    ApiCall<SessionApi.Opened> toOpenSessionCall(String host) {
         return SessionApi.openSession(clientName, leaseMs, metadata, copies != null, host);
     }
 }

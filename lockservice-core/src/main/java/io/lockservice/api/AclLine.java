@@ -8,7 +8,7 @@ public final class AclLine {
     /**
      * Matches typical mistakes in a line: list separators, wildcards, comment markers, and characters that a wrong encoding leaves behind.
      */
-    private static final Pattern MISTAKE = Pattern.compile("[,;*\\x{FEFF}\\x{FFFD}]|(^|\\s)(#|//)");
+    private static final Pattern TYPICAL_MISTAKES = Pattern.compile("[,;*\\x{FEFF}\\x{FFFD}]|(^|\\s)(#|//)");
 
     private AclLine() {}
 
@@ -21,7 +21,7 @@ public final class AclLine {
         if (wrong != null) {
             return "matches nobody: it " + wrong;
         }
-        return MISTAKE.matcher(line).find()
+        return TYPICAL_MISTAKES.matcher(line).find()
                 ? "is taken as one name, exactly as it stands: the file has no lists, patterns or comments"
                 : null;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param idempotency the idempotency key, or null
  * @param sequencer a write is refused unless this sequencer is valid when the write is applied; null for no such check
  * @param handle the handle through which the node is accessed, or null
- * @param actor who within the session asks for a lock, such as a thread; empty if the session is a single actor
+ * @param actor names the thread or task that asks for a lock, for deadlock detection; empty if the whole session counts as one task
  * @param trace the trace that the request belongs to, or null
  */
 public record ClientCall(
@@ -51,7 +51,7 @@ public record ClientCall(
         this(request, principal, session, idempotency, sequencer, handle, actor, null);
     }
 
-    /** Creates a call without an actor, so deadlock detection treats its whole session as one actor. */
+    /** Creates a call that names no thread or task as its {@link #actor}. Deadlock detection then treats the whole session as one task. */
     public ClientCall(
             Request request,
             String principal,
@@ -77,7 +77,7 @@ public record ClientCall(
         return OPERATOR_PREFIX + name;
     }
 
-    /** Whether {@link #operator} made the principal. */
+    /** Whether {@code principal} has the prefix with which {@link #operator} marks an operator. */
     public static boolean isOperator(String principal) {
         return principal.startsWith(OPERATOR_PREFIX);
     }
@@ -103,8 +103,8 @@ public record ClientCall(
     }
 
     /**
-     * Returns this call without the operator's mark, for replicas of a version without operators. The caller then has only the
-     * rights that ACLs give to its name.
+     * Returns this call without the {@linkplain #operator operator prefix} of its principal, for older replicas that do not know that
+     * prefix. The caller then has only the rights that ACLs give to its name.
      */
     public ClientCall withoutOperator() {
         return isOperator(principal)
@@ -112,7 +112,7 @@ public record ClientCall(
                 : this;
     }
 
-    /** Returns a copy of this call with {@code newActor} as its actor. */
+    /** Returns a copy of this call with another {@link #actor}, the name of the thread or task that asks for a lock. */
     public ClientCall by(String newActor) {
         return new ClientCall(request, principal, session, idempotency, sequencer, handle, newActor, trace);
     }
@@ -147,7 +147,7 @@ public record ClientCall(
      */
     public record Idempotency(
             String key, long fingerprint, @Nullable String forget) {
-        /** Creates a key that names no earlier key to forget. */
+        /** Creates a value without {@link #forget}, so the cell is not asked to drop the outcome of an earlier call. */
         public Idempotency(String key, long fingerprint) {
             this(key, fingerprint, null);
         }

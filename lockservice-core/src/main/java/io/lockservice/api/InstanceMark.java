@@ -14,7 +14,7 @@ public enum InstanceMark {
 
     /** The result of the cell's health checks. */
     CHECK(".check:"),
-    /** The headers that the check sends. The instance's program writes them, and others cannot read them. */
+    /** The HTTP headers that the cell's health check sends. The instance's program writes them, and others cannot read them. */
     HEADERS(".headers:");
 
     private static final int INSTANCE_DEPTH = 3;
@@ -25,7 +25,7 @@ public enum InstanceMark {
         this.prefix = prefix;
     }
 
-    /** The kind of mark that has this name, or null if it is the name of something else. */
+    /** Returns the kind of mark that the file {@code name} holds, or null if that file is not a mark of a service instance. */
     public static @Nullable InstanceMark of(Name name) {
         if (name.isIn("services") && name.depth() == INSTANCE_DEPTH) {
             for (InstanceMark each : values()) {
@@ -47,7 +47,7 @@ public enum InstanceMark {
         return mark == DRAIN || mark == CHECK;
     }
 
-    /** Whether the prefix and the instance's id together fit into one component of a name. */
+    /** Whether the file name of this mark for {@code instance} is short enough: at most {@link Name#MAX_COMPONENT_BYTES}. */
     public boolean fitsBeside(Name instance) {
         return Utf8.length(prefix + instance.leaf()) <= Name.MAX_COMPONENT_BYTES;
     }
@@ -60,7 +60,7 @@ public enum InstanceMark {
         return sibling(instance, prefix + instance.leaf());
     }
 
-    /** The instance that a mark of this kind is about. */
+    /** Returns the name of the service instance's file to which the file {@code mark} belongs. */
     public Name instanceOf(Name mark) {
         return sibling(mark, mark.leaf().substring(prefix.length()));
     }

@@ -6,8 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The attributes of a node, and a separate count for each kind of change. A node gets a ledger from the first {@link Request.Edit} of
- * itself or of a new child. Unlike generations, the counts start at 0 and stay as they are in a restore.
+ * Additional metadata of a node, as ZooKeeper's znodes need it: attributes, and a counter for each kind of change.
+ *
+ * <p>A node has no ledger until a {@link Request.Edit} creates it, changes it, or creates a child of it. Unlike the generations in a
+ * {@link Stat}, the counters start at 0, and restoring a backup does not change them.
  *
  * @param contentRevision the revision that last wrote the content, or else created the node
  * @param childRevision the revision that last created or deleted a child, or else created the node
@@ -31,26 +33,31 @@ public record Ledger(
     /** Maximum length of the keys and values of a node's attributes together, in characters. */
     public static final int MAX_ATTRIBUTE_CHARS = 8_192;
 
-    /** The same for a node at or below {@link Name#ZNODES}, whose attributes have its ACL. */
+    /**
+     * Maximum length of the keys and values of a znode's attributes together, in characters. It is larger than
+     * {@link #MAX_ATTRIBUTE_CHARS}, because a znode stores its ZooKeeper ACL in an attribute. Znodes are the nodes at or below
+     * {@link Name#ZNODES}.
+     */
     public static final int MAX_ZNODE_ATTRIBUTE_CHARS = 65_536;
 
-    /** The attribute that has the ACL of a znode. */
+    /** The key of the attribute that stores a znode's ZooKeeper ACL. */
     public static final String ZNODE_ACL = "zookeeper.acl";
 
-    /** The version of a znode has 32 bits, and skips -1, which stands for any version. */
-    private static final long ZNODE_VERSIONS = (1L << Integer.SIZE) - 1;
+    /** The number of different versions that a znode can have: all 32-bit values except -1, which means "any version" in ZooKeeper. */
+    private static final long ZNODE_VERSION_COUNT = (1L << Integer.SIZE) - 1;
 
-    /** The ledger of a new node. */
+    /** Returns the ledger of a newly created node. {@code instance} is the node's {@link Stat#instance}. */
     public static Ledger created(long instance, boolean untilEmpty, Map<String, String> attributes) {
-        return new Ledger(instance, instance, 0, 0, 0, untilEmpty, changed(Map.of(), attributes));
+        return new Ledger(instance, instance, 0, 0, 0, untilEmpty, applyAttributeChanges(Map.of(), attributes));
     }
 
-    /** The ledger of a node, or the one that it would get. */
+    /** Returns the node's ledger. If the node has none yet, derives one from the revisions and generations in {@code stat}. */
     public static Ledger of(Stat stat) {
         if (stat.ledger() != null) {
             return stat.ledger();
         }
-        // A restore has raised the generations of a node to its instance.
+        // Detect a node that was restored from a backup. A restore raises the node's generations to its instance
+        // number, so they no longer count its changes from the start.
         boolean isRestored = stat.aclGeneration() >= stat.instance() && stat.instance() > Integer.MAX_VALUE;
         boolean isFile = stat.kind() == NodeKind.FILE;
         return new Ledger(
@@ -63,13 +70,16 @@ public record Ledger(
                 Map.of());
     }
 
-    /** The ledger after the content was replaced. */
+    /** Returns a copy that records one more write of the content, at {@code revision}. */
     public Ledger written(long revision) {
         return new Ledger(
                 revision, childRevision, contentWrites + 1, attributeWrites, childrenCreated, untilEmpty, attributes);
     }
 
-    /** The ledger after a child was created, or else deleted. */
+    /**
+     * Returns a copy that records a change of the children at {@code revision}: a creation if {@code isCreated} is true, and otherwise a
+     * deletion.
+     */
     public Ledger withChild(boolean isCreated, long revision) {
         return new Ledger(
                 contentRevision,
@@ -81,7 +91,10 @@ public record Ledger(
                 attributes);
     }
 
-    /** The ledger with other values for some attributes. An empty value removes its attribute. {@code counts} adds an attribute write. */
+    /**
+     * Returns a copy with {@code changes} applied to the attributes. An empty value removes its attribute. If {@code counts} is true,
+     * {@link #attributeWrites} grows by one.
+     */
     public Ledger withAttributes(Map<String, String> changes, boolean counts) {
         return new Ledger(
                 contentRevision,
@@ -90,11 +103,13 @@ public record Ledger(
                 attributeWrites + (counts ? 1 : 0),
                 childrenCreated,
                 untilEmpty,
-                changed(attributes, changes));
+                applyAttributeChanges(attributes, changes));
     }
 
-    /** The ledger with at least these counts. */
-    public Ledger raisedTo(long writes, long children) {
+    /**
+     * Returns a copy in which {@link #contentWrites} is at least {@code writes}, and {@link #childrenCreated} is at least {@code children}.
+     */
+    public Ledger withCountsAtLeast(long writes, long children) {
         return new Ledger(
                 contentRevision,
                 childRevision,
@@ -105,24 +120,30 @@ public record Ledger(
                 attributes);
     }
 
-    /** The ledger with its counts of writes as the unsigned versions of a znode, which start again at 0. */
+    /**
+     * Returns a copy in which {@link #contentWrites} and {@link #attributeWrites} are wrapped around to fit ZooKeeper's 32-bit version
+     * numbers.
+     */
     public Ledger withZnodeVersions() {
         return new Ledger(
                 contentRevision,
                 childRevision,
-                contentWrites % ZNODE_VERSIONS,
-                attributeWrites % ZNODE_VERSIONS,
+                contentWrites % ZNODE_VERSION_COUNT,
+                attributeWrites % ZNODE_VERSION_COUNT,
                 childrenCreated,
                 untilEmpty,
                 attributes);
     }
 
-    /** The ledger after a restore, which has raised all revisions to {@code revision}. */
+    /**
+     * Returns a copy with both revisions set to {@code revision}, for a node that is restored from a backup. The counters stay the same.
+     */
     public Ledger risenTo(long revision) {
         return new Ledger(revision, revision, contentWrites, attributeWrites, childrenCreated, untilEmpty, attributes);
     }
 
-    private static Map<String, String> changed(Map<String, String> attributes, Map<String, String> changes) {
+    private static Map<String, String> applyAttributeChanges(
+            Map<String, String> attributes, Map<String, String> changes) {
         if (changes.entrySet().stream()
                 .allMatch(each -> each.getValue().equals(attributes.getOrDefault(each.getKey(), "")))) {
             return attributes;
@@ -133,7 +154,7 @@ public record Ledger(
         return all.isEmpty() ? Map.of() : Collections.unmodifiableMap(all);
     }
 
-    /** The length of all keys and values. */
+    /** Returns the total length of all keys and values of {@code attributes}, in characters. */
     public static int chars(Map<String, String> attributes) {
         int chars = 0;
         for (Map.Entry<String, String> each : attributes.entrySet()) {

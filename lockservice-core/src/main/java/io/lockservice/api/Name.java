@@ -4,7 +4,7 @@ import io.lockservice.text.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A valid absolute name, {@code /ls/<cell>/<component>/...}, with the cell's real name. Names are ordered by their
+ * A valid absolute name, {@code /ls/<cell>/<component>/...}, with the cell's real name instead of {@code local}. Names are ordered by their
  * UTF-8 bytes, so everything below a node is contiguous, between {@code <name>/} and {@code <name>0}.
  *
  * @param path the name as text
@@ -21,7 +21,7 @@ public record Name(String path) implements Comparable<Name> {
 
     /**
      * The name of the top-level node that holds all znodes. ZooKeeper clients see it as {@code /}. ZooKeeper has no limits for its paths,
-     * so the names below this node can be {@linkplain #isLong long}.
+     * so the names below this node may {@linkplain #isLong exceed the usual limits}.
      */
     public static final String ZNODES = "zookeeper";
 
@@ -31,10 +31,10 @@ public record Name(String path) implements Comparable<Name> {
     /** Maximum number of components of a name below {@link #ZNODES}. */
     public static final int MAX_ZNODE_COMPONENTS = 1_024;
 
-    private static final String LOCAL = "local";
+    private static final String LOCAL_CELL_ALIAS = "local";
 
     /** The index in a path at which the cell's name begins, after {@code /ls/}. */
-    private static final int CELL_START = 4;
+    private static final int CELL_NAME_START = 4;
 
     /** The most bytes of UTF-8 for one {@code char}. A pair of surrogates has four bytes. */
     private static final int MAX_CHAR_BYTES = 3;
@@ -51,29 +51,29 @@ public record Name(String path) implements Comparable<Name> {
      */
     public static Name parse(String text, String cell) {
         if (!text.startsWith("/ls/")) {
-            throw badName("a name starts with /ls/<cell>; this is '" + shorten(text) + "'");
+            throw badNameException("a name starts with /ls/<cell>; this is '" + shorten(text) + "'");
         }
         boolean isZnode = isIn(text, ZNODES);
         int components = countComponents(text);
         int maxComponents = isZnode ? MAX_ZNODE_COMPONENTS : MAX_COMPONENTS;
         if (components > maxComponents) {
-            throw badName("a name has at most " + maxComponents + " components; this has " + components);
+            throw badNameException("a name has at most " + maxComponents + " components; this has " + components);
         }
         for (int start = 1; start <= text.length(); start = endOfComponent(text, start) + 1) {
             checkComponent(text, start, endOfComponent(text, start), isZnode);
         }
-        int cellEnd = endOfComponent(text, CELL_START);
-        boolean isRealName = isCell(text, cellEnd, cell);
-        if (!isRealName && !isCell(text, cellEnd, LOCAL)) {
+        int cellEnd = endOfComponent(text, CELL_NAME_START);
+        boolean isRealName = hasCellName(text, cellEnd, cell);
+        if (!isRealName && !hasCellName(text, cellEnd, LOCAL_CELL_ALIAS)) {
             throw new ProblemException(
                     ProblemCode.WRONG_CELL,
-                    "this is cell '" + cell + "', the name is in cell '" + text.substring(CELL_START, cellEnd)
+                    "this is cell '" + cell + "', the name is in cell '" + text.substring(CELL_NAME_START, cellEnd)
                             + "'; ask that cell");
         }
         String path = isRealName ? text : "/ls/" + cell + text.substring(cellEnd);
         int maxBytes = isZnode ? MAX_ZNODE_BYTES : MAX_BYTES;
         if (exceedsBytes(path, 0, path.length(), maxBytes)) {
-            throw badName("a name has at most " + maxBytes + " bytes; this has " + Utf8.length(path));
+            throw badNameException("a name has at most " + maxBytes + " bytes; this has " + Utf8.length(path));
         }
         return new Name(path);
     }
@@ -102,8 +102,8 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /** Whether the second component of {@code text}, which ends at {@code end}, is {@code component}. */
-    private static boolean isCell(String text, int end, String component) {
-        return end - CELL_START == component.length() && text.startsWith(component, CELL_START);
+    private static boolean hasCellName(String text, int end, String component) {
+        return end - CELL_NAME_START == component.length() && text.startsWith(component, CELL_NAME_START);
     }
 
     /** Throws a {@link ProblemException} unless {@code component} is valid. */
@@ -114,27 +114,29 @@ public record Name(String path) implements Comparable<Name> {
     /** Checks the component of {@code text} from {@code start} to {@code end}. It avoids a copy, because this runs for every command. */
     private static void checkComponent(String text, int start, int end, boolean isZnode) {
         if (start == end) {
-            throw badName("a name has no empty components and no slash at its end");
+            throw badNameException("a name has no empty components and no slash at its end");
         }
         if (text.charAt(start) == '.' && (end - start == 1 || (end - start == 2 && text.charAt(start + 1) == '.'))) {
-            throw badName("'.' and '..' are not components of a name");
+            throw badNameException("'.' and '..' are not components of a name");
         }
         int codePoint;
         for (int i = start; i < end; i += Character.charCount(codePoint)) {
             codePoint = text.codePointAt(i);
             if (isControlOrLoneSurrogate(codePoint)) {
-                throw badName("a name has no control characters and is valid UTF-8");
+                throw badNameException("a name has no control characters and is valid UTF-8");
             }
         }
         if (!isZnode && exceedsBytes(text, start, end, MAX_COMPONENT_BYTES)) {
-            throw badName("a component has at most " + MAX_COMPONENT_BYTES + " bytes; this has "
+            throw badNameException("a component has at most " + MAX_COMPONENT_BYTES + " bytes; this has "
                     + Utf8.length(text.substring(start, end)));
         }
     }
 
     /**
-     * Whether this is a name below {@link #ZNODES} that would be too long or too deep elsewhere. Such a node cannot have a lock, handle,
-     * rule or cache entry. It cannot be an ephemeral directory, and is never created as a missing parent.
+     * Whether this name exceeds the usual limits of length or depth, which only names below {@link #ZNODES} may do.
+     *
+     * <p>A node with such a name cannot be locked, opened as a handle or cached, and no ACL rule or history rule can be set on it. It
+     * cannot be an ephemeral directory, and is never created as a missing parent.
      */
     public boolean isLong() {
         if (!isIn(ZNODES)) {
@@ -157,9 +159,11 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /**
-     * Returns the nearest ancestor that has at most {@link #MAX_COMPONENTS} components, or null for the cell's root. Use it to search the
-     * ancestors for something that {@linkplain #isLong long} names cannot have: {@link #parent} would copy a deep name up to a thousand
-     * times.
+     * Same as {@link #parent}, but skips ancestors that have more than {@link #MAX_COMPONENTS} components. Returns null for the cell's
+     * root.
+     *
+     * <p>Use it to search the ancestors for something that {@linkplain #isLong over-long} names cannot have, such as an ACL rule. A search
+     * with {@link #parent} would copy a deep name up to a thousand times.
      */
     public @Nullable Name shallowParent() {
         int slash = 0;
@@ -190,7 +194,7 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     private static boolean isIn(String path, String top) {
-        int start = endOfComponent(path, CELL_START) + 1;
+        int start = endOfComponent(path, CELL_NAME_START) + 1;
         return path.startsWith(top, start) && endOfComponent(path, start) == start + top.length();
     }
 
@@ -246,7 +250,7 @@ public record Name(String path) implements Comparable<Name> {
         return text.length() <= 60 ? text : text.substring(0, 60) + "...";
     }
 
-    private static ProblemException badName(String detail) {
+    private static ProblemException badNameException(String detail) {
         return new ProblemException(ProblemCode.BAD_NAME, detail);
     }
 }

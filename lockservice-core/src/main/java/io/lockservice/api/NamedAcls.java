@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The three ACLs of a node or of a rule.
+ * The names of the three ACLs of a node, or of an {@linkplain Request.SetAclRule ACL rule}, which assigns ACLs to a whole subtree.
  *
  * @param name the node, or the name of the rule. A rule whose name ends with {@code *} is for all names in that directory with that prefix
  * @param read who may read; null for no ACL
@@ -21,8 +21,8 @@ public record NamedAcls(
     public static final String DIRECTORY = "acl";
 
     /**
-     * Splits a combined ACL name such as {@code a,b} into {@code a} and {@code b}. With strict ACLs, a combined name stands for its parts,
-     * unless it has an ACL file of its own.
+     * Splits a combined ACL name such as {@code a,b} into {@code a} and {@code b}. In a cell with
+     * {@linkplain Request.CloseCell strict ACLs}, the ACL files of the parts apply, unless a file has the combined name itself.
      */
     public static List<String> partsOf(String acl) {
         return Arrays.stream(acl.split(",", -1)).map(String::strip).toList();

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Splits long byte arrays of the replicated state into short ones, so that they use no more heap than the state accounts for. A collector
- * such as G1 wastes the rest of a region that the next array does not fit into. So one array of 530 KB takes 1 MiB, and one of 350 KB takes
- * 512 KiB.
+ * Splits long byte arrays of the replicated state into short ones, so that they use no more heap than the cell's estimate of their size. A
+ * collector such as G1 wastes the rest of a region that the next array does not fit into. So one array of 530 KB takes 1 MiB, and one of
+ * 350 KB takes 512 KiB.
  *
  * <p>The stored form is a {@code byte[]} or a {@code byte[][]}. An object around it would cost heap for each small file.
  */

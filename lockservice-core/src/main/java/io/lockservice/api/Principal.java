@@ -3,7 +3,7 @@ package io.lockservice.api;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for principals, the names of callers in ACLs. */
+/** Validates principals, the names of callers in ACLs. */
 public final class Principal {
     private static final int MAX_CHARS = 128;
     private static final Pattern REPLICA_NAME = Pattern.compile("replica-[0-9]+");

@@ -21,7 +21,10 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
         return new Problem(ProblemCode.BAD_REQUEST, detail, new Field(field));
     }
 
-    /** A {@link ProblemCode#NO_SUCH_NODE} about {@code name}. Its text is stored, so the server fits the advice to the request. */
+    /**
+     * Returns a {@link ProblemCode#NO_SUCH_NODE} problem for {@code name}. The text must not change, because the cell stores it with the
+     * outcome of a write. The server adapts its advice to the request when it replies.
+     */
     public static Problem noSuchNode(Name name) {
         return new Problem(ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "'; make it first");
     }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The kinds of problems, each with an HTTP status, a title, advice for users, and where it is decided. */
+/** The kinds of problems. Each has an HTTP status, a title and advice for users, and says whether a refused call may still be executed. */
 public enum ProblemCode {
     BAD_REQUEST(
             400,
@@ -20,28 +20,28 @@ public enum ProblemCode {
                     + " 16,384 bytes and 1,024 components of any length."),
     UNAUTHENTICATED(
             401,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "Authentication is required",
             "`detail` says what the cell accepts: a client certificate, or a token in the header Authorization. Its operators"
                     + " issue both. If the credentials ended while a write waited, `detail` says that it may have been done. Otherwise this"
                     + " attempt did nothing, but an earlier one may still be executed."),
     PERMISSION_DENIED(
             403,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "Permission denied",
             "`detail` says which right is missing. Some requests are only for operators. If an ACL of a node does not list you:"
                     + " GET /v1/acls/<name> names its ACLs; the file /ls/<cell>/acl/<ACL> lists who"
                     + " is allowed, one principal per line."),
     NO_SUCH_NODE(
             404,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "There is no such node",
             "`detail` names the missing node. If it is a lock, nobody holds it: by default, the node of a lock exists only while"
                     + " it is in use. If it is the parent of a new node, create it first. PUT of a file or a directory does that"
                     + " with ?parents=true."),
     NOT_FOUND(
             404,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "There is no such resource",
             "`detail` says what is missing: a route, a handle, a rule or a replica. GET /openapi.yaml describes all routes."),
     METHOD_NOT_ALLOWED(
@@ -58,88 +58,89 @@ public enum ProblemCode {
             "Send JSON as Content-Type: application/json, or leave the header out. Send no Content-Encoding."),
     LOCK_HELD(
             409,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The lock is held",
             "`holders` lists who holds the lock. Wait for it with waitMs, or try again later with the same session."),
     LOCK_DELAYED(
             409,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The lock is in its lock-delay",
             "The session that held it expired, but its requests may still reach the protected resource. `remainingMs` is the time left:"
                     + " wait with waitMs, or try again then."),
     DEADLOCK(
             409,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The wait would be a deadlock",
             "`cycle` lists who waits for what. Release one of these locks, or always acquire locks in the same order."),
     NOT_HELD(
             409,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The lock is not held by this session",
             "A session can release only locks that it holds or waits for."),
-    NODE_EXISTS(409, Decided.BY_STATE, "The node exists", "Use another name, or write to the node that is there."),
+    NODE_EXISTS(
+            409, Decided.BY_STATE_MACHINE, "The node exists", "Use another name, or write to the node that is there."),
     NOT_EMPTY(
             409,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The directory is not empty",
             "Delete its children first. DELETE /v1/nodes/<name> does that with ?recursive=true."),
     NOT_A_FILE(
             409,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "Not a file",
             "The name is a directory: it has children but no content. List it, or name a file in it."),
     NOT_A_DIRECTORY(
             409,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "Not a directory",
             "The name, or one above it, is a file: only locks can be below it. Use another name."),
     CANNOT_ROLL_BACK(
             409,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "The rollback is not possible",
             "Nothing was done. `detail` says what is in the way."),
     CHANGE_IN_PROGRESS(
             409,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "Another change of the replicas is in progress",
             "One replica is added or removed at a time: see GET /v1/cell, and try again once no learner is left."),
     REPLICA_EXISTS(
             409,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "There is a replica with that id",
             "Use another id, or remove that replica first."),
     REPLICA_UNAVAILABLE(
             409,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "The replica cannot lead now",
             "The replica does not answer, does not vote, or is too far behind: see GET /v1/cell, and choose another."),
     REPLICA_TOO_OLD(
             409,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "A replica runs an older version",
             "`detail` names the replica. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."
                     + " If all are upgraded, run `lockctl upgrade finish`."),
     QUORUM_AT_RISK(
             409,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "The cell could lose its quorum",
             "First bring back the replicas that do not answer. ?force=true removes this one anyway."),
     SESSION_EXPIRED(
             410,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The session has ended",
             "The session expired, was closed, or never existed, and it holds nothing any more. To go on working, open a new session."
                     + " An earlier attempt of a write may have been executed: the idempotency keys of a session end with it, so read"
                     + " the state to find out."),
     COMPACTED(
             410,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "These events are no longer kept",
             "`oldestRevision` is the smallest `since` that can be answered. Read the current state, and continue from the"
                     + " Lockservice-Revision of that answer."),
     VERSION_GONE(
             410,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "That version is not kept",
             "`detail` names the file. GET /v1/history/<name> lists the versions that are kept."),
     UPGRADE_REQUIRED(
@@ -149,17 +150,17 @@ public enum ProblemCode {
             "Open the channel with Upgrade: websocket. Without one, send single HTTP requests, which can do the same."),
     GENERATION_MISMATCH(
             412,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The node is not at the expected generation",
             "`stat` describes the node as it is now. Read the node, then try again."),
     SEQUENCER_INVALID(
             412,
-            Decided.BY_STATE,
+            Decided.BY_STATE_MACHINE,
             "The sequencer is not valid",
             "`reason` says why. The client that sent it no longer holds the lock and must stop."),
     CONTENT_TOO_LARGE(
             413,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "The content is too large",
             "`limit` is the largest size allowed, in bytes. `detail` says whether to send less or to ask for less."),
     WRONG_CELL(
@@ -179,12 +180,12 @@ public enum ProblemCode {
             "Name your session in the header Lockservice-Session. POST /v1/sessions opens one."),
     QUOTA_EXCEEDED(
             429,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "A quota is used up",
             "Nothing was done. `quota` is the key in the configuration of the cell. Use less, or ask the operators for more."),
     RATE_LIMITED(
             429,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "Too many requests",
             "Nothing was done. Try again after Retry-After, and wait for locks and events instead of asking again and again."),
     NO_LEADER(
@@ -192,16 +193,20 @@ public enum ProblemCode {
             Decided.UNDECIDED,
             "The cell has no leader",
             "Try again shortly. A write may have been done: retry it with the same Idempotency-Key to find out."),
-    OVERLOADED(503, Decided.BEFORE_LOG, "The replica is overloaded", "Nothing was done. Try again after Retry-After."),
+    OVERLOADED(
+            503,
+            Decided.BEFORE_REPLICATION,
+            "The replica is overloaded",
+            "Nothing was done. Try again after Retry-After."),
     STORAGE_FULL(
             507,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "The cell is nearly full",
             "Requests that add data are refused until the replicas have free disk space and heap. Reads, keep-alives,"
                     + " releases and deletions still work."),
     TOO_STALE(
             503,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "The replica's state is too old",
             "The state may be older than maxStaleMs. Ask another replica."),
     INTERNAL(
@@ -218,34 +223,37 @@ public enum ProblemCode {
             431, Decided.BY_REQUEST, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all."),
     WRONG_CELL_ID(
             421,
-            Decided.BEFORE_LOG,
+            Decided.BEFORE_REPLICATION,
             "The request is for another cell",
             "Nothing was done. Check the address. A cell that was restored or created again has a new id.");
 
-    /** Where a problem is decided, and so what it says about other attempts of the same call. */
+    /** Which part of the cell reports a problem. That determines whether another attempt of the same call can have a different outcome. */
     private enum Decided {
-        /** Decided by the replicated state, which gives the same reply to a repeat with the same idempotency key. */
-        BY_STATE,
+        /** The replicated state machine refused the call. A retry with the same idempotency key gets the same reply. */
+        BY_STATE_MACHINE,
 
-        /** Decided by the request itself: the cell executes no attempt of it. */
+        /** The request itself is invalid, so the cell executes no attempt of it. */
         BY_REQUEST,
 
-        /** Decided by one replica or one leader, from conditions that may differ at another replica, or a moment later. */
-        BEFORE_LOG,
+        /**
+         * A replica refused this attempt without putting it into the replicated log, for example under overload. Another attempt may
+         * succeed, at another replica or a moment later.
+         */
+        BEFORE_REPLICATION,
 
-        /** The outcome is not decided: even this attempt may be executed. */
+        /** The outcome is unknown: even the attempt that got this problem may be executed. */
         UNDECIDED
     }
 
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
     private final int status;
-    private final Decided decided;
+    private final Decided whereDecided;
     private final String title;
     private final String advice;
 
-    ProblemCode(int status, Decided decided, String title, String advice) {
+    ProblemCode(int status, Decided whereDecided, String title, String advice) {
         this.status = status;
-        this.decided = decided;
+        this.whereDecided = whereDecided;
         this.title = title;
         this.advice = advice;
     }
@@ -255,22 +263,25 @@ public enum ProblemCode {
         return status;
     }
 
-    /** Whether the replicated state decided the outcome. */
+    /**
+     * Whether the cell keeps this refusal as the outcome of the write, so that a retry with the same idempotency key gets it again. That is
+     * true for the refusals of the replicated state machine.
+     */
     public boolean kept() {
-        return decided == Decided.BY_STATE;
+        return whereDecided == Decided.BY_STATE_MACHINE;
     }
 
     /**
-     * Whether this refusal can be given before the log, and so before the cell looks at the idempotency key. The refused attempt
-     * did nothing, but an attempt that was sent earlier, or to another leader, may still be executed.
+     * Whether a replica can give this refusal without putting the call into the replicated log. The refused attempt then did nothing. But
+     * its idempotency key was not checked, so another attempt of the same call may have been executed, or may still be.
      */
     public boolean isBeforeLog() {
-        return decided == Decided.BEFORE_LOG;
+        return whereDecided == Decided.BEFORE_REPLICATION;
     }
 
-    /** Whether the outcome is open: even the attempt that got this problem may be executed. */
+    /** Whether the call may be executed although it got this problem. */
     public boolean mayHaveRun() {
-        return decided == Decided.UNDECIDED;
+        return whereDecided == Decided.UNDECIDED;
     }
 
     /** A short title, the same for every problem of this code. */

@@ -22,10 +22,14 @@ public sealed interface Reply {
     record SessionOpened(String session, String client, long leaseMs, long remainingMs) implements Reply {}
 
     /**
-     * The reply to a keep-alive, with unacknowledged {@code events}, but not always all of them. The lease lasts
-     * {@code remainingMs}, counted from when the client sent the keep-alive. That is less than {@code leaseMs} if the lease
-     * was not renewed, because the session is closing or late in acknowledging. The leader held the keep-alive for
-     * {@code waitedMs} before it measured {@code remainingMs}, so the client may add that. It is -1 if it is not known.
+     * The reply to a keep-alive.
+     *
+     * @param leaseMs the full length of the session's lease
+     * @param remainingMs how long the lease lasts, counted from when the client sent the keep-alive. It is less than {@code leaseMs} if the
+     *     lease was not renewed, because the session is closing or is late in acknowledging events
+     * @param events events that the session has not acknowledged, but not always all of them
+     * @param waitedMs how long the leader held the keep-alive before it measured {@code remainingMs}, so the client may add this time; -1
+     *     if unknown
      */
     record KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events, long waitedMs) implements Reply {
         /** A reply that does not say how long the keep-alive has waited. */
@@ -85,7 +89,7 @@ public sealed interface Reply {
         }
     }
 
-    /** An open handle, with the instance of its node. */
+    /** An open handle. {@code instance} is the {@link Stat#instance} of the node that it has opened. */
     record HandleState(HandleId handle, String name, long instance, List<HandleMode> modes, List<Event.Type> events) {}
 
     /** The handle is open. {@code created} is true if the node did not exist before. */
@@ -103,7 +107,7 @@ public sealed interface Reply {
      */
     record Granted(
             Grant grant, long leaseRemainingMs, @Nullable TraceId trace) implements Reply {
-        /** A lock without a trace. */
+        /** Creates the reply for a lock whose request had no trace id. */
         public Granted(Grant grant, long leaseRemainingMs) {
             this(grant, leaseRemainingMs, null);
         }
@@ -130,7 +134,7 @@ public sealed interface Reply {
             long heldMs,
             String note,
             @Nullable TraceId trace) {
-        /** A holder without a trace. */
+        /** Creates a holder whose lock request had no trace id. */
         public Holder(String session, String client, LockMode mode, long token, long heldMs, String note) {
             this(session, client, mode, token, heldMs, note, null);
         }
@@ -170,7 +174,10 @@ public sealed interface Reply {
         }
     }
 
-    /** A page of locks; {@code next} is null on the last page. On an empty page it may name a lock that the caller may not read. */
+    /**
+     * A page of locks. {@code next} is the cursor for the next page, and null on the last page. If the page is empty, the cursor may name a
+     * lock that the caller may not read.
+     */
     record LockPage(List<LockState> locks, @Nullable String next) implements Reply {}
 
     /** Whether a sequencer is valid; {@code reason} is null if it is. */
@@ -192,7 +199,7 @@ public sealed interface Reply {
             Stat stat, List<Stat> children, @Nullable String next) implements Reply {}
 
     /**
-     * A page of the nodes below the one with {@code stat}. It may be empty although more follow.
+     * A page of the descendants of the node that {@code stat} describes. It may be empty although more follow.
      *
      * @param next the last name that this page has examined, relative to that node; null on the last page
      */
@@ -201,11 +208,14 @@ public sealed interface Reply {
             List<Descendant> descendants,
             @Nullable String next) implements Reply {}
 
-    /** A node in a tree. If it is not {@code readable} for the caller, the tree lacks its content and what is below it. */
+    /**
+     * One node in a page of {@link Descendants}. If the caller may not read it, {@code readable} is false, and its content and the nodes
+     * below it are left out.
+     */
     record Descendant(Stat stat, boolean readable, @Nullable Content content) {}
 
     /**
-     * A page of versions, the newest first. It may be empty although more follow.
+     * A page of the versions of files, the newest first. It may be empty although more follow.
      *
      * @param rule the history rule that applies to the name; null if there is none
      * @param next where the next page begins; null on the last page
@@ -218,15 +228,18 @@ public sealed interface Reply {
     /** An earlier version of a file, with its content. */
     record OldFile(FileVersion version, Content content) implements Reply {}
 
-    /** The rules of the history, in name order. */
+    /**
+     * The reply to {@link Request.ListHistoryRules}, ordered by node name. Each {@link HistoryRule} says how many earlier versions the
+     * files of a subtree keep.
+     */
     record HistoryRules(List<HistoryRule> rules) implements Reply {}
 
     /**
      * What a rollback would do.
      *
-     * @param steps up to 1,000, in the order in which they must be done. The nodes that are kept come last
+     * @param steps up to 1,000, in the order in which they must be done. Steps with {@link RollbackStep.Action#KEEP} come last
      * @param inFirst how many of the steps are in the first transaction. Only these have their contents
-     * @param changes the number of all steps, without the nodes that are kept
+     * @param changes the number of all steps, except those with {@code KEEP}
      * @param transactions how many transactions all steps need
      */
     record RollbackPlan(List<RollbackStep> steps, int inFirst, int changes, int transactions) implements Reply {}
@@ -239,7 +252,7 @@ public sealed interface Reply {
             long aclGeneration) implements Reply {}
 
     /**
-     * A page of the cell's rules, ACL assignments and ACL files.
+     * A page of the cell's {@linkplain Request.SetAclRule ACL rules}, ACL assignments and ACL files.
      *
      * @param closed whether the cell has strict ACLs, see {@link Request.CloseCell}
      * @param rules all rules on the first page, none on the others
@@ -260,7 +273,8 @@ public sealed interface Reply {
     /**
      * A page of the usage of quotas.
      *
-     * @param principals known principals, whose hashes can be compared with the name of an {@link Use#OWNER}
+     * @param principals the known principals. An entry of the kind {@link Use#OWNER} has only a principal's hash, which the caller can look
+     *     up among these
      * @param next where the next page begins; null on the last page
      */
     record UsagePage(
@@ -275,41 +289,44 @@ public sealed interface Reply {
      * @param kind what {@code name} identifies, such as {@link #PRINCIPAL} or {@link #SESSION}
      */
     record Use(String quota, String kind, String name, long used) {
-        /** The keep-alives that wait at a replica. */
+        /** The {@code quota} value for the number of keep-alives that wait at a replica. */
         public static final String KEEP_ALIVES = "keepAlives";
 
-        /** The heap of the state, in bytes. */
+        /** The {@code quota} value for the heap that the replicated state uses, in bytes. */
         public static final String HEAP = "heapBytes";
 
-        /** The heap of the outcomes that are kept under idempotency keys, in bytes. */
+        /** The {@code quota} value for the heap that the stored outcomes of calls with idempotency keys use, in bytes. */
         public static final String OUTCOMES = "outcomeBytes";
 
-        /** The heap of the earlier versions of files, in bytes. */
+        /** The {@code quota} value for the heap that earlier versions of files use, in bytes. */
         public static final String HISTORY = "historyBytes";
 
-        /** All users together. The name is empty. */
+        /** The {@code kind} of an entry for all users together. Its {@code name} is empty. */
         public static final String ALL = "all";
 
-        /** A principal, by its name. */
+        /** The {@code kind} of an entry whose {@code name} is a principal. */
         public static final String PRINCIPAL = "principal";
 
-        /** A principal, by the hash that ends its session ids. See {@link SessionOwner#endFor}. */
+        /**
+         * The {@code kind} of an entry whose {@code name} is the hash of a principal, as at the end of its session ids. See
+         * {@link SessionOwner#endFor}.
+         */
         public static final String OWNER = "owner";
 
-        /** A session, by its id. */
+        /** The {@code kind} of an entry whose {@code name} is a session id. */
         public static final String SESSION = "session";
 
-        /** A connection, by the address and port of its client. */
+        /** The {@code kind} of an entry for a connection. Its {@code name} is the client's address and port. */
         public static final String CONNECTION = "connection";
 
-        /** A directory or a lock, by its path. */
+        /** The {@code kind} of an entry whose {@code name} is the path of a directory or a lock. */
         public static final String NODE = "node";
     }
 
     /** What a principal may do with a node. */
     record Rights(Right read, Right write, Right change) implements Reply {}
 
-    /** Whether a right is granted, and the name of the ACL that decides it; null if everybody has the right. */
+    /** Whether a right is granted. {@code acl} names the ACL that decides this, and is null if everybody has the right. */
     record Right(boolean granted, @Nullable String acl) {}
 
     /**
@@ -359,7 +376,7 @@ public sealed interface Reply {
             this(replicas, faultTolerance, sessions, nodes, locks, null);
         }
 
-        /** A state without the health of its members. */
+        /** Creates a cell state without the health of the members. */
         public CellState(
                 List<ReplicaState> replicas,
                 int faultTolerance,
@@ -392,7 +409,7 @@ public sealed interface Reply {
      * Whether a member can do its work.
      *
      * @param id the replica
-     * @param problem why the replica cannot count towards a majority, in words that follow "replica N"; empty if nothing does
+     * @param problem why the replica cannot count towards a majority, in words that follow "replica N"; empty if it can
      * @param priority the replica with the highest one is the preferred leader
      * @param links the connections from the other members, as far as they are known
      */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request of a client. Names are valid and contain the cell's real name; numbers are within the limits of the API. */
 public sealed interface Request {
-    /** A request that is answered from the state, without a log entry. */
+    /** A request that is answered from the replicated state, without a log entry. */
     sealed interface Read extends Request
             permits GetSession,
                     ListSessions,
@@ -92,7 +92,9 @@ public sealed interface Request {
         }
     }
 
-    /** Whether this request, or a part of it, uses a {@link Ledger} or a {@link Guard.Turn}. Earlier versions know neither. */
+    /**
+     * Whether this request, or a part of it, uses a {@link Ledger} or a {@link Guard.Turn}. Replicas of earlier releases support neither.
+     */
     default boolean needsLedgers() {
         return this instanceof Edit
                 || this instanceof Expect
@@ -106,7 +108,10 @@ public sealed interface Request {
         Name name();
     }
 
-    /** Changes the cell itself. Executed by the leader, outside the replicated state. */
+    /**
+     * A request that changes the cell's members, leader or cluster version. The leader executes it itself, outside the replicated state
+     * machine.
+     */
     sealed interface Administer extends Request permits AddReplica, RemoveReplica, MoveLeader, FinishUpgrade {}
 
     /**
@@ -130,7 +135,7 @@ public sealed interface Request {
     /** Moves leadership to a replica, or to the one that is most up to date if {@code replica} is 0. */
     record MoveLeader(int replica) implements Administer {}
 
-    /** Rules out a downgrade, so that the cell uses every feature of the version that all members run. */
+    /** Finishes an upgrade: the cell then uses every feature of the version that all members run, and can no longer be downgraded. */
     record FinishUpgrade() implements Administer {}
 
     // Sessions
@@ -242,7 +247,7 @@ public sealed interface Request {
         /** Maximum length of a note in characters. */
         public static final int MAX_NOTE_CHARS = 256;
 
-        /** Creates a request that has no lock-delay and reclaims no hold. */
+        /** Creates a request without a lock-delay, and without a sequencer to {@link #reclaim}. */
         public Acquire(Name name, LockMode mode, long waitMs, boolean keepPlace, LockCreation create, String note) {
             this(name, mode, waitMs, keepPlace, create, note, 0, null);
         }
@@ -265,8 +270,8 @@ public sealed interface Request {
     record ForceRelease(Name name) implements Write, OfNode {}
 
     /**
-     * Reads a lock with at most {@code entries} holders and at most as many waiters. 0 reads all of them, and is refused if the reply would
-     * be too large.
+     * Reads a lock with at most {@code entries} holders and at most as many waiters. If {@code entries} is 0, the request reads all of
+     * them, and is refused if the reply would be too large.
      */
     record GetLock(Name name, int entries) implements Read, OfNode {
         /** Reads all holders and waiters. */
@@ -307,15 +312,18 @@ public sealed interface Request {
             implements Write, OfNode {}
 
     /**
-     * Registers an instance of a service as an ephemeral file of the call's session. Creates missing directories. If the
-     * session already owns the file, only the content changes; a file of the same client's other session is replaced.
+     * Registers an instance of a service as an ephemeral file of the call's session. Creates missing directories. If the session already
+     * owns the file, only the content changes. If another session of the same client owns it, the file is replaced.
      *
      * @param name the file
      * @param content where the instance can be reached
      */
     record Register(Name name, Content content) implements Write, OfNode {}
 
-    /** A write that gives its node a {@link Ledger}. It cannot be in the directories of ACLs and services. */
+    /**
+     * A write that also creates its node's {@link Ledger}, if the node has none. Such writes are not allowed in the directories of ACLs and
+     * services.
+     */
     sealed interface Edit extends Write, OfNode permits CreateFile, UpdateFile, RaiseCounts {
         /** The new content, or null to keep the old one. */
         @Nullable
@@ -395,8 +403,10 @@ public sealed interface Request {
 
     /**
      * Makes the cell's revision at least {@code revision}, so that zxids keep growing after a migration from ZooKeeper. The caller needs
-     * the right to write {@code name}. Only ZooKeeper's port sends this request, and keeps {@code revision} below the revisions that a
-     * restore would assign.
+     * the right to write {@code name}.
+     *
+     * <p>Only the server's ZooKeeper port sends this request. It makes sure that {@code revision} is below the revisions that restoring a
+     * backup would assign.
      */
     record RaiseRevision(Name name, long revision) implements Write, OfNode {}
 
@@ -408,16 +418,18 @@ public sealed interface Request {
      */
     sealed interface ChangeHistory extends Write permits SetHistoryRule, RemoveHistoryRule, EraseHistory {}
 
-    /** Sets how many earlier versions the files at and below a name keep. For a new rule, the node must exist. */
+    /**
+     * Sets how many earlier versions the files at and below a name keep. If the name has no {@link HistoryRule} yet, its node must exist.
+     */
     record SetHistoryRule(HistoryRule rule) implements ChangeHistory {}
 
-    /** Removes a history rule, so that the nearest rule above its name applies. */
+    /** Removes the {@link HistoryRule} of {@code name}. The rule of the nearest ancestor that has one then applies. */
     record RemoveHistoryRule(Name name) implements ChangeHistory {}
 
     /** Drops all earlier versions of a file, which need not exist. */
     record EraseHistory(Name name) implements ChangeHistory {}
 
-    /** Lists the rules for names that the caller may read. */
+    /** Lists the {@linkplain HistoryRule history rules} of all names that the caller may read. */
     record ListHistoryRules() implements Read {}
 
     /**
@@ -433,7 +445,8 @@ public sealed interface Request {
     record ReadVersion(Name name, Moment moment) implements Read {}
 
     /**
-     * Finds the writes that give a file, or all that is at and below a directory, the contents of a past moment. It changes nothing.
+     * Plans the writes that would restore a file, or a directory with everything below it, to the contents at a past moment. It changes
+     * nothing.
      *
      * @param unchangedSince the plan is refused if it would undo a change after this revision; null for no such condition
      * @param isResumed whether the caller has done a part of this rollback, whose first plan was at {@code unchangedSince}
@@ -446,7 +459,7 @@ public sealed interface Request {
     record GetAcl(Name name) implements Read, OfNode {}
 
     /**
-     * Reads what a principal may do with a node or, if it does not exist, could do to create it.
+     * Reads what a principal may do with a node. If the node does not exist, reads the rights that apply to creating it.
      *
      * @param principal whose rights to look up
      * @param acl the name of an ACL to try instead of the three that count for the node, or null
@@ -454,15 +467,15 @@ public sealed interface Request {
     record TestAcl(Name name, String principal, @Nullable String acl) implements Read {}
 
     /**
-     * Sets the names of a node's ACLs (Burrows, section 2.3). ACL {@code x} is the file {@code /ls/<cell>/acl/x}, one principal
-     * a line; null allows everybody.
+     * Sets the names of a node's ACLs (Burrows, section 2.3). ACL {@code x} is the file {@code /ls/<cell>/acl/x}, one principal a line;
+     * null allows everybody.
      *
      * @param name the node
      * @param read who may read it
      * @param write who may write it and acquire its lock, in either mode
      * @param change who may change the names of the ACLs
      * @param aclGeneration the ACL generation that the node must have, or null for any
-     * @param recursive whether to set all nodes below it too, except those under a rule of their own
+     * @param recursive whether to set all nodes below it too, except those under an {@linkplain SetAclRule ACL rule} of their own
      */
     record SetAcl(
             Name name,
@@ -489,13 +502,19 @@ public sealed interface Request {
     /** Turns on strict ACLs in a cell that an earlier version has created, so that principals can no longer undo each other's ACLs. */
     record CloseCell() implements Govern {}
 
-    /** Gives ACLs to all nodes at and below a name, now and whenever one is created there. A more specific rule wins. */
+    /**
+     * Sets an ACL rule, which assigns ACLs to all nodes at and below a name: to the existing ones, and to those created later. If several
+     * rules cover a node, the most specific one wins.
+     */
     record SetAclRule(NamedAcls rule) implements Govern {}
 
-    /** Removes a rule. The nodes keep their ACLs. */
+    /** Removes an {@linkplain SetAclRule ACL rule}. Existing nodes keep the ACLs that it gave them. */
     record RemoveAclRule(Name name) implements Govern {}
 
-    /** Reads a page of the cell's rules, ACL assignments and ACL files. {@code after} is the end of the previous page, or null. Only for operators. */
+    /**
+     * Reads a page of the cell's {@linkplain SetAclRule ACL rules}, ACL assignments and ACL files. {@code after} is the end of the previous
+     * page, or null. Only for operators.
+     */
     record CheckAcls(@Nullable Name after) implements Read {}
 
     // Handles
@@ -602,8 +621,10 @@ public sealed interface Request {
         record Epoch(long epoch) implements Guard {}
 
         /**
-         * Orders the transactions of a session that are sent without waiting, and fences out those of an earlier connection. Each session has a
-         * sequence number, its turn, which starts at 0. If all guards hold, it becomes {@code next}, even if an operation then fails.
+         * A guard on the session's turn, a sequence number that starts at 0. If all guards of the transaction hold, the turn becomes
+         * {@code next}, even if an operation then fails.
+         *
+         * <p>A client uses it to keep pipelined transactions in order, and to fence out those of its earlier connection.
          *
          * @param from the guard holds if the session's turn is at least this, and less than {@code next}. With null it always holds
          */
@@ -681,8 +702,8 @@ public sealed interface Request {
         }
 
         /**
-         * Whether all conditions hold. If {@code hasRanges} is false, as in a cell without that feature, a range is compared as an ordinary
-         * word.
+         * Whether the ledger meets all conditions. If {@code hasRanges} is false, a {@link #range} in the attribute has no special meaning,
+         * as in a cell that does not support ranges yet.
          */
         public boolean holds(Ledger ledger, boolean hasRanges) {
             return admits(ledger, hasRanges)
@@ -741,7 +762,7 @@ public sealed interface Request {
     /**
      * Reads a page of the usage of quotas. The replica that is asked answers it.
      *
-     * @param principal whose use to read, or null for that of all
+     * @param principal whose usage to read, or null for all principals
      * @param after the end of the previous page, or empty
      */
     record GetUsage(@Nullable String principal, String after) implements Read {}

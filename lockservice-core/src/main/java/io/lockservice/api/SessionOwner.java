@@ -46,7 +46,8 @@ public final class SessionOwner {
 
     /** Returns the client name qualified with the session's owner, so that it differs from the client names of all other principals. */
     public static String client(String session, String client) {
-        // Append a dash if an anonymous session's client name imitates the suffix of an owner.
+        // An anonymous session could choose a client name that ends like an owner's suffix. Append a dash then, so that
+        // the names differ.
         return isOwned(session) || !isOwned(client) ? client + of(session) : client + DASH;
     }
 

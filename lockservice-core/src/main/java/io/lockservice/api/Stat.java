@@ -84,7 +84,7 @@ public record Stat(
                 null);
     }
 
-    /** A stat without times. */
+    /** Creates a stat without timestamps, author and ledger. */
     public Stat(
             String name,
             NodeKind kind,

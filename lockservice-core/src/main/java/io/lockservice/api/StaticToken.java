@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param hash the SHA-256 of the token in 64 hexadecimal digits
  */
 public record StaticToken(String principal, String hash) {
-    private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
-    private static final String COMMENT = "#";
+    private static final Pattern HASH_PATTERN = Pattern.compile("[0-9a-f]{64}");
+    private static final String COMMENT_PREFIX = "#";
 
     /** Creates the entry of the token file that gives {@code token} to {@code principal}. */
     public static StaticToken of(String principal, String token) {
@@ -32,7 +32,7 @@ public record StaticToken(String principal, String hash) {
 
     /** Why {@code principal} cannot have a static token, or null if it can. */
     public static @Nullable String problem(String principal) {
-        return principal.startsWith(COMMENT)
+        return principal.startsWith(COMMENT_PREFIX)
                 ? "begins with #, as comments do in the file of the tokens"
                 : Principal.problem(principal);
     }
@@ -49,7 +49,7 @@ public record StaticToken(String principal, String hash) {
         for (String written : text.split("\r?\n", -1)) {
             number++;
             String line = written.strip();
-            if (!line.isEmpty() && !line.startsWith(COMMENT)) {
+            if (!line.isEmpty() && !line.startsWith(COMMENT_PREFIX)) {
                 all.add(parse(line, number));
             }
         }
@@ -59,7 +59,7 @@ public record StaticToken(String principal, String hash) {
     private static StaticToken parse(String line, int number) {
         int blank = line.lastIndexOf(' ');
         String hash = line.substring(blank + 1);
-        if (blank < 0 || !HASH.matcher(hash).matches()) {
+        if (blank < 0 || !HASH_PATTERN.matcher(hash).matches()) {
             throw new IllegalArgumentException(
                     "line " + number
                             + " is not a principal, a blank and the hash of a token; `lockctl token PRINCIPAL` prints such a line");

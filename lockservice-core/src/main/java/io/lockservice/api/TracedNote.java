@@ -3,8 +3,8 @@ package io.lockservice.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The note of a lock request, with the trace that the request belongs to. Replicas store and send both as one text, because every
- * version of this program can read that.
+ * The note of a lock request, with the trace that the request belongs to. Replicas store and send both as one text, so that older replicas,
+ * which have no field for the trace, can still read it.
  *
  * @param note what the client wrote; may be empty
  * @param trace the trace, or null if there is none

@@ -34,8 +34,8 @@ public final class Gateway {
     private static final int MAX_BUSY_LINK_WAITS = 10;
 
     /**
-     * A write is sent again at once if this many later writes have arrived since. The cell keeps a limited number of
-     * outcomes per replica. For older calls it cannot tell whether they were executed.
+     * An unanswered write is sent again at once if more than this many writes have arrived after it. The cell remembers only the outcomes
+     * of each replica's latest writes, so a much later retry could not learn whether the write was executed.
      */
     static final int RESEND_AFTER_WRITES = RequestOutcomes.KEPT / 4;
 
@@ -56,16 +56,22 @@ public final class Gateway {
         /** The call's number in its {@link RequestId}. It changes if the leader asks for a new one. */
         long number;
 
-        /** The value of {@code writeCount} when this write got its number, or was last sent because of later writes. */
-        long writesSeen;
+        /**
+         * The value of {@link Gateway#writeCount} from which {@link Gateway#resendOldestWrite} counts the writes that have arrived after
+         * this one.
+         */
+        long writeCountAtLastSend;
 
-        int sentTo;
-        long sentSequence;
+        int sentToLeaderId;
+        long sentToTermSequence;
         long dueNanos;
         long retryNanos = FIRST_RETRY_NANOS;
         boolean everSent;
 
-        /** How many more times the next retry may be postponed for a busy link. 0 until the call is sent under its current number. */
+        /**
+         * How many more times the next retry may be postponed because the link from the leader is busy. It is 0 until the call is sent
+         * under its current {@link #number}.
+         */
         int busyLinkWaitsLeft;
 
         /** What the leader waits for before it executes this call, in words; null if the leader has reported no delay. */
@@ -74,7 +80,7 @@ public final class Gateway {
 
         /**
          * The call's entry in the queue of large writes; null unless the call is a large write or must follow one. A queued call gets its
-         * number only when it leaves the queue.
+         * {@link #number} only when it leaves the queue.
          */
         LargeWrites<OpenCall>.@Nullable Write largeWrite;
 
@@ -86,11 +92,11 @@ public final class Gateway {
             this.deadlineNanos = deadlineNanos;
         }
 
-        boolean waitsForTurn() {
+        boolean isQueuedInLargeWrites() {
             return largeWrite != null && largeWrite.isWaiting();
         }
 
-        void leaveLargeWriteWindow() {
+        void removeFromLargeWrites() {
             if (largeWrite != null) {
                 largeWrite.leave();
             }
@@ -105,8 +111,8 @@ public final class Gateway {
     }
 
     /**
-     * The modulus that keeps the incarnation numbers of different processes apart, see {@link #numberAbove}. It exceeds every number that a
-     * data directory gives to a process, because those are based on seconds since 1970.
+     * The distance between the incarnation numbers that one process may use, see {@link #incarnationAbove}. It is larger than every initial
+     * incarnation number, because those are based on seconds since 1970.
      */
     private static final long INCARNATION_MODULUS = 1L << 32;
 
@@ -116,7 +122,7 @@ public final class Gateway {
     private final OpenCallLimiter admission;
     private final LargeWrites<OpenCall> largeWrites;
     private final GatewayHost host;
-    private final CallLengths lengths = new CallLengths();
+    private final CallLengths callLengths = new CallLengths();
     /** The open calls by call id, in the order of their arrival. */
     private final Map<Long, OpenCall> openCalls = new LinkedHashMap<>();
 
@@ -125,18 +131,21 @@ public final class Gateway {
 
     private final TreeMap<Long, OpenCall> openWrites = new TreeMap<>();
 
-    /** Open calls by the time at which {@link #look} sends them again or ends them. */
+    /** Open calls by the time at which {@link #processDueCalls} sends them again or ends them. */
     private final TreeSet<OpenCall> callsByDueTime = new TreeSet<>();
 
-    private long lastNumber;
+    private long lastCallNumber;
     private long writeCount;
-    private int lastLeader;
-    private long lastSequence;
-    private boolean leaderIsNew;
+    private int knownLeaderId;
+    private long leaderTermSequence;
+    private boolean mustResendAll;
 
     /**
-     * A gateway for process {@code incarnation} of replica {@code self}. Refuses calls beyond {@code maxCalls} open
-     * ones, and lets {@code windowBytes} of large writes be in flight.
+     * Creates the gateway of replica {@code self}.
+     *
+     * @param incarnation the number that tells this process from earlier processes of the replica
+     * @param maxCalls the limit of open calls, beyond which calls are refused
+     * @param windowBytes how many bytes of large writes may be in flight
      */
     public Gateway(int self, long incarnation, int maxCalls, long windowBytes, GatewayHost host) {
         this.self = self;
@@ -148,7 +157,7 @@ public final class Gateway {
     }
 
     /** Limits the total size of open calls to {@code bytes}. */
-    public void limit(long bytes) {
+    public void limitOpenCallBytes(long bytes) {
         admission.limit(bytes);
     }
 
@@ -157,9 +166,9 @@ public final class Gateway {
         return admission;
     }
 
-    /** Accepts a call from a client, without an ordering key. */
-    public void called(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
-        called(callId, clientCall, NO_ORDERING_KEY, timeoutMs, sinceNanos, nowNanos);
+    /** Accepts a call from a client, which may be sent to the leader in any order with other calls. */
+    public void acceptCall(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
+        acceptCall(callId, clientCall, NO_ORDERING_KEY, timeoutMs, sinceNanos, nowNanos);
     }
 
     /**
@@ -171,14 +180,14 @@ public final class Gateway {
      * @param sinceNanos the earliest time at which the client may have sent the call: before {@code nowNanos} if this
      *     replica was stalled
      */
-    public void called(
+    public void acceptCall(
             long callId, ClientCall clientCall, long orderingKey, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
-        long bytes = lengths.of(clientCall);
+        long bytes = callLengths.of(clientCall);
         Footprint footprint = Footprint.of(request);
         OpenCallLimiter.Place place = admission.admit(clientCall, footprint.onlyFrees(), bytes);
         if (place == null) {
-            refuse(
+            refuseAsOverloaded(
                     callId,
                     "this replica has too many open calls, or this caller has its share of them; nothing was done, try again");
             return;
@@ -191,7 +200,7 @@ public final class Gateway {
         OpenCall call = new OpenCall(callId, place, waitEndNanos, waitEndNanos + timeoutMs * 1_000_000);
         if (hasTimedOut(call, nowNanos)) {
             place.giveBack();
-            refuse(
+            refuseAsOverloaded(
                     callId,
                     "this replica was stalled and may have read the request after its timeout; nothing was done, try again");
             return;
@@ -203,18 +212,18 @@ public final class Gateway {
             schedule(call, call.deadlineNanos);
             startLargeWrites(nowNanos);
         } else {
-            start(call, nowNanos);
+            startCall(call, nowNanos);
         }
     }
 
     private void startLargeWrites(long nowNanos) {
         for (OpenCall call = largeWrites.next(); call != null; call = largeWrites.next()) {
-            start(call, nowNanos);
+            startCall(call, nowNanos);
         }
     }
 
-    private void start(OpenCall call, long nowNanos) {
-        assignNumber(call, Math.max(lastNumber + 1, call.callId));
+    private void startCall(OpenCall call, long nowNanos) {
+        assignNumber(call, Math.max(lastCallNumber + 1, call.callId));
         sendToLeader(call, nowNanos);
         if (call.call.request() instanceof Request.Write) {
             writeCount++;
@@ -222,7 +231,7 @@ public final class Gateway {
         }
     }
 
-    private void refuse(long callId, String why) {
+    private void refuseAsOverloaded(long callId, String why) {
         host.respond(callId, new Reply.Failed(new Problem(ProblemCode.OVERLOADED, why)));
     }
 
@@ -233,22 +242,22 @@ public final class Gateway {
     private void assignNumber(OpenCall call, long number) {
         callsByNumber.remove(call.number);
         openWrites.remove(call.number);
-        lastNumber = number;
+        lastCallNumber = number;
         call.incarnation = incarnation;
         call.number = number;
         call.busyLinkWaitsLeft = 0;
         callsByNumber.put(number, call);
         if (call.call.request() instanceof Request.Write) {
             openWrites.put(number, call);
-            call.writesSeen = writeCount;
+            call.writeCountAtLastSend = writeCount;
         }
     }
 
     /** Sends the oldest open write again if more than {@link #RESEND_AFTER_WRITES} writes have arrived since. */
     private void resendOldestWrite(long nowNanos) {
         Map.Entry<Long, OpenCall> oldest = openWrites.firstEntry();
-        if (oldest != null && writeCount - oldest.getValue().writesSeen > RESEND_AFTER_WRITES) {
-            oldest.getValue().writesSeen = writeCount;
+        if (oldest != null && writeCount - oldest.getValue().writeCountAtLastSend > RESEND_AFTER_WRITES) {
+            oldest.getValue().writeCountAtLastSend = writeCount;
             sendToLeader(oldest.getValue(), nowNanos);
         }
     }
@@ -259,35 +268,36 @@ public final class Gateway {
 
     /** Sends the call to the current leader and schedules its retry. If there is no leader, the call waits for one until it times out. */
     private void sendToLeader(OpenCall call, long nowNanos) {
-        int leader = lastLeader;
+        int leader = knownLeaderId;
         if (leader == 0 || hasTimedOut(call, nowNanos)) {
             schedule(call, call.deadlineNanos);
             return;
         }
-        call.sentTo = leader;
-        call.sentSequence = lastSequence;
+        call.sentToLeaderId = leader;
+        call.sentToTermSequence = leaderTermSequence;
         boolean wasSent = call.everSent;
         call.everSent = true;
         call.busyLinkWaitsLeft = MAX_BUSY_LINK_WAITS;
         long waitLeftMs = Math.max(0, (call.waitEndNanos - nowNanos) / 1_000_000);
-        // Delay the retry of a keep-alive by its wait. No answer is due before, and every session has one open.
+        // The leader may hold a keep-alive until its wait is over, so add that wait to the retry delay. Early retries
+        // would be costly, because every session has a keep-alive open.
         long quietNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
         // Retry rarely if this replica leads: the call cannot get lost on a network, and is dropped only under
         // overload.
         long retryNanos =
                 leader == self ? quietNanos + MAX_RETRY_NANOS : Math.min(quietNanos + call.retryNanos, MAX_RETRY_NANOS);
         scheduleRetry(call, retryNanos, nowNanos);
-        long answeredBelow = openWrites.isEmpty() ? lastNumber + 1 : openWrites.firstKey();
+        long answeredBelow = openWrites.isEmpty() ? lastCallNumber + 1 : openWrites.firstKey();
         RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);
         if (leader == self) {
             host.handleHere(requestId, call.call, waitLeftMs);
             return;
         }
-        Problem notSent = host.forward(leader, lastSequence, requestId, call.call, waitLeftMs);
-        // Fail a call that cannot be forwarded, unless an earlier attempt may have changed something. Such a call waits
-        // for a leader that can report its outcome.
+        Problem notSent = host.forward(leader, leaderTermSequence, requestId, call.call, waitLeftMs);
+        // If the call could not be forwarded, fail it. The exception is a change that was sent before and may have been
+        // executed: it stays open until a leader reports its outcome or it times out.
         if (notSent != null && (!wasSent || call.call.request() instanceof Request.Read)) {
-            close(call.callId);
+            closeCall(call.callId);
             host.respond(call.callId, new Reply.Failed(notSent));
         }
     }
@@ -308,53 +318,55 @@ public final class Gateway {
     public record Leadership(int leader, long sequence) {}
 
     /**
-     * Accepts the answer to a call, or ignores it if the call is already closed. Results from the replicated state are
-     * valid from any leader. A refusal that a leader made without consulting the state is valid only if the call was
-     * not sent to another leader or in another term since, because it may be executed there.
+     * Passes a leader's answer to the client, unless the call is already closed.
+     *
+     * <p>One kind of answer is ignored: a refusal that {@linkplain ProblemCode#isBeforeLog did not go through the log}, from a term other
+     * than the one to which the call was last sent. The call may still be executed in that last term.
      *
      * @param number the call's number in its {@link RequestId}
      * @param respond answers the client, given the client's call id
      */
-    public void answered(long callIncarnation, long number, Leadership term, Reply reply, LongConsumer respond) {
-        OpenCall call = find(callIncarnation, number);
+    public void onAnswer(long callIncarnation, long number, Leadership term, Reply reply, LongConsumer respond) {
+        OpenCall call = findOpenCall(callIncarnation, number);
         if (call == null) {
             return;
         }
         if (!isRefusedBeforeLog(reply) || wasLastSentTo(call, term)) {
-            close(call.callId);
+            closeCall(call.callId);
             respond.accept(call.callId);
         }
     }
 
-    private @Nullable OpenCall find(long callIncarnation, long number) {
+    private @Nullable OpenCall findOpenCall(long callIncarnation, long number) {
         OpenCall call = callsByNumber.get(number);
         return call == null || call.incarnation != callIncarnation ? null : call;
     }
 
     private static boolean wasLastSentTo(OpenCall call, Leadership to) {
-        return call.sentTo == to.leader() && call.sentSequence == to.sequence();
+        return call.sentToLeaderId == to.leader() && call.sentToTermSequence == to.sequence();
     }
 
     /**
-     * Sends a call again under a new number. The leader has not executed it under {@code number} and never will: either
-     * the cell has executed calls of a process with a higher number, or it may soon no longer know whether this call
-     * was executed.
+     * Gives a call a new number in its {@link RequestId} and sends it again, because the leader has asked for that. The cell has not
+     * executed the call under the old {@code number}, and never will.
+     *
+     * <p>The leader asks if the call's incarnation is outdated, or if the call is so old that the cell could soon not recognise a repeat.
      */
     public void renumber(long callIncarnation, long number, Leadership term, long nowNanos) {
-        OpenCall call = find(callIncarnation, number);
+        OpenCall call = findOpenCall(callIncarnation, number);
         if (call != null && wasLastSentTo(call, term)) {
-            assignNumber(call, lastNumber + 1);
+            assignNumber(call, lastCallNumber + 1);
             schedule(call, nowNanos);
         }
     }
 
     /** Notes that {@code leader} holds a call back. {@code delayReason} says in words what it waits for. */
-    public void delayed(long callIncarnation, long number, int leader, String delayReason) {
-        OpenCall call = find(callIncarnation, number);
-        if (call != null && call.sentTo == leader) {
+    public void onCallDelayed(long callIncarnation, long number, int leader, String delayReason) {
+        OpenCall call = findOpenCall(callIncarnation, number);
+        if (call != null && call.sentToLeaderId == leader) {
             call.delayReason = delayReason;
-            // Let other large writes go ahead: this call may wait for long, and delays no other command meanwhile.
-            call.leaveLargeWriteWindow();
+            // The leader may hold this call back for long, so let other large writes go ahead of it.
+            call.removeFromLargeWrites();
         }
     }
 
@@ -363,71 +375,71 @@ public final class Gateway {
     }
 
     /**
-     * Raises this process's incarnation number above {@code known}, if {@code known} is higher. The cell has executed calls of this replica
-     * under {@code known}, and ignores lower numbers.
+     * Raises this process's incarnation number above {@code known}, if {@code known} is higher. {@code known} is the highest incarnation of
+     * this replica whose calls the cell has executed. The cell ignores calls of lower ones.
      *
      * <p>Incarnation numbers start at the time at which the data directory was created. So an earlier process can have a higher number if
      * the clock was behind when the current directory was created.
      */
-    public void follow(long known) {
+    public void raiseIncarnationAbove(long known) {
         if (known > incarnation) {
-            incarnation = numberAbove(known, initialIncarnation);
+            incarnation = incarnationAbove(known, initialIncarnation);
         }
     }
 
     /**
-     * The first number above {@code known} that belongs to {@code initialIncarnation}. All numbers of a process have the same
-     * remainder modulo {@link #INCARNATION_MODULUS}, so two processes never use the same number.
+     * Returns the lowest incarnation number above {@code known} that this process may use. A process uses only its
+     * {@code initialIncarnation} plus multiples of {@link #INCARNATION_MODULUS}, so two processes never use the same number.
      */
-    static long numberAbove(long known, long initialIncarnation) {
+    static long incarnationAbove(long known, long initialIncarnation) {
         return known + 1 + Math.floorMod(initialIncarnation - known - 1, INCARNATION_MODULUS);
     }
 
     /**
      * Closes a call whose client no longer waits, and tells the leader not to execute it if it is not in the log yet.
      */
-    public void gone(long callId) {
-        OpenCall call = close(callId);
-        if (call != null && call.sentTo != 0) {
-            host.gone(call.sentTo, call.incarnation, call.number);
+    public void abandonCall(long callId) {
+        OpenCall call = closeCall(callId);
+        if (call != null && call.sentToLeaderId != 0) {
+            host.gone(call.sentToLeaderId, call.incarnation, call.number);
         }
     }
 
-    private @Nullable OpenCall close(long callId) {
+    private @Nullable OpenCall closeCall(long callId) {
         OpenCall closed = openCalls.remove(callId);
         if (closed != null) {
             openWrites.remove(closed.number);
             callsByNumber.remove(closed.number);
             callsByDueTime.remove(closed);
             closed.place.giveBack();
-            closed.leaveLargeWriteWindow();
+            closed.removeFromLargeWrites();
         }
         return closed;
     }
 
     /**
-     * Sends all open calls again after {@code leader} has rejected one that was addressed to its earlier term. {@code sequence} identifies
-     * the current term.
+     * Handles a leader's notice that a call was addressed to one of its earlier terms. If {@code sequence} identifies a newer term of the
+     * known leader, all open calls are marked to be sent again.
      */
-    public void outdated(long callIncarnation, int leader, long sequence) {
+    public void onOutdatedTerm(long callIncarnation, int leader, long sequence) {
         boolean isOwn = callIncarnation == incarnation || callIncarnation == initialIncarnation;
-        if (isOwn && leader == lastLeader && sequence > lastSequence) {
-            lastSequence = sequence;
+        if (isOwn && leader == knownLeaderId && sequence > leaderTermSequence) {
+            leaderTermSequence = sequence;
             markAllForResend();
         }
     }
 
     /** Called when this replica stops leading. It has dropped the calls that it handled as the leader, so all open calls are sent again. */
     public void forgetOwnLeadership() {
-        lastLeader = 0;
-        lastSequence = 0;
+        knownLeaderId = 0;
+        leaderTermSequence = 0;
         markAllForResend();
     }
 
     private void markAllForResend() {
-        leaderIsNew = true;
+        mustResendAll = true;
         for (OpenCall call : openCalls.values()) {
-            call.sentTo = 0;
+            call.sentToLeaderId = 0;
             call.delayReason = null;
         }
     }
@@ -435,28 +447,28 @@ public final class Gateway {
     /** Marks all open calls to be sent again if there is a new leader, or a new term of the same leader. */
     private void checkForNewLeader() {
         int leader = host.leader();
-        if (leader != lastLeader || host.leaderSequence() > lastSequence) {
-            lastLeader = leader;
-            lastSequence = host.leaderSequence();
+        if (leader != knownLeaderId || host.leaderSequence() > leaderTermSequence) {
+            knownLeaderId = leader;
+            leaderTermSequence = host.leaderSequence();
             markAllForResend();
         }
     }
 
     /** Sends calls to a new leader, retries unanswered calls and ends those that have timed out. */
-    public void look(long nowNanos) {
+    public void processDueCalls(long nowNanos) {
         checkForNewLeader();
-        if (leaderIsNew && lastLeader != 0) {
-            leaderIsNew = false;
+        if (mustResendAll && knownLeaderId != 0) {
+            mustResendAll = false;
             sendAllToNewLeader(nowNanos);
         }
-        for (int left = MAX_DUE_CALLS_PER_STEP; left > 0 && restNanos(nowNanos) <= 0; left--) {
+        for (int left = MAX_DUE_CALLS_PER_STEP; left > 0 && nanosUntilDue(nowNanos) <= 0; left--) {
             OpenCall call = callsByDueTime.first();
             if (hasTimedOut(call, nowNanos)) {
-                gone(call.callId);
+                abandonCall(call.callId);
                 host.respond(call.callId, new Reply.Failed(timeoutProblem(call)));
-            } else if (call.largeWrite != null && call.busyLinkWaitsLeft > 0 && host.isLineBusy(lastLeader)) {
-                // Postpone the retry: the leader sends the write back as a proposal, and the answer queues behind that
-                // proposal.
+            } else if (call.largeWrite != null && call.busyLinkWaitsLeft > 0 && host.isLineBusy(knownLeaderId)) {
+                // Postpone the retry, because the answer is probably only delayed. The leader replicates the large
+                // write to this replica over the same busy link, ahead of the answer.
                 call.busyLinkWaitsLeft--;
                 scheduleRetry(call, FIRST_RETRY_NANOS, nowNanos);
             } else {
@@ -467,11 +479,14 @@ public final class Gateway {
         startLargeWrites(nowNanos);
     }
 
-    /** Sends the open calls to a new leader. Many keep-alives are spread over the next steps instead, to keep this step short. */
+    /**
+     * Sends the open calls to a new leader. If more than {@link #MAX_DUE_CALLS_PER_STEP} keep-alives are open, the keep-alives are only
+     * marked as due. They are then sent over several steps, which keeps each step short.
+     */
     private void sendAllToNewLeader(long nowNanos) {
         boolean hasManyKeepAlives = admission.keepAlives().used() > MAX_DUE_CALLS_PER_STEP;
         for (OpenCall call : List.copyOf(openCalls.values())) {
-            if (hasManyKeepAlives && isKeepAlive(call) && call.sentTo == 0) {
+            if (hasManyKeepAlives && isKeepAlive(call) && call.sentToLeaderId == 0) {
                 schedule(call, nowNanos);
             } else {
                 sendIfUnsent(call, nowNanos);
@@ -479,8 +494,8 @@ public final class Gateway {
         }
     }
 
-    /** The time until a call must be checked, if nothing happens before. */
-    public long restNanos(long nowNanos) {
+    /** Returns the time until the next call must be sent again or times out; {@link Long#MAX_VALUE} if no call is open. */
+    public long nanosUntilDue(long nowNanos) {
         return callsByDueTime.isEmpty() ? Long.MAX_VALUE : callsByDueTime.first().dueNanos - nowNanos;
     }
 
@@ -489,8 +504,8 @@ public final class Gateway {
      * were being sent.
      */
     private void sendIfUnsent(OpenCall call, long nowNanos) {
-        if (call.sentTo == 0
-                && !call.waitsForTurn()
+        if (call.sentToLeaderId == 0
+                && !call.isQueuedInLargeWrites()
                 && openCalls.containsKey(call.callId)
                 && !hasTimedOut(call, nowNanos)) {
             sendToLeader(call, nowNanos);
@@ -498,7 +513,7 @@ public final class Gateway {
     }
 
     private Problem timeoutProblem(OpenCall call) {
-        if (call.waitsForTurn() && lastLeader != 0) {
+        if (call.isQueuedInLargeWrites() && knownLeaderId != 0) {
             return new Problem(
                     ProblemCode.OVERLOADED, "too many large writes were before this one; nothing was done, try again");
         }

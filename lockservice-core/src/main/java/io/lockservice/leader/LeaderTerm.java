@@ -310,7 +310,7 @@ public final class LeaderTerm {
 
     /** Answers a write, or makes it wait if it got an entry in a lock's queue. */
     private void applied(Command.Client client, @Nullable Reply reply, long nowNanos) {
-        PendingCall write = writes.applied(CallKey.of(client.requestId()), reply);
+        PendingCall write = writes.onWriteApplied(CallKey.of(client.requestId()), reply);
         if (reply instanceof Reply.Queued && write == null) {
             orphans.queued(client.call(), nowNanos);
         } else if (reply != null && write != null && !(reply instanceof Reply.Queued && lockWaits.park(write))) {
@@ -367,11 +367,11 @@ public final class LeaderTerm {
         forEachDuty(duty -> duty.tick(host.nowNanos()));
     }
 
-    /** See {@link Duty#restNanos}. */
-    public long restNanos() {
+    /** See {@link Duty#nanosUntilDue}. */
+    public long nanosUntilDue() {
         long rest = Long.MAX_VALUE;
         for (Duty duty : active()) {
-            rest = Math.min(rest, duty.restNanos(host.nowNanos()));
+            rest = Math.min(rest, duty.nanosUntilDue(host.nowNanos()));
         }
         return rest;
     }

@@ -96,8 +96,8 @@ final class SessionExpiry implements Duty {
     }
 
     @Override
-    public long restNanos(long nowNanos) {
-        long leaseNanos = due.isEmpty() ? leases.restNanos(nowNanos) : 0;
+    public long nanosUntilDue(long nowNanos) {
+        long leaseNanos = due.isEmpty() ? leases.nanosUntilDue(nowNanos) : 0;
         return isBehind ? 0 : Math.max(leaseNanos, expiredNanos + EVERY_NANOS - nowNanos);
     }
 

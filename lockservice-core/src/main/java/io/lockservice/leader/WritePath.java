@@ -24,15 +24,18 @@ import org.jspecify.annotations.Nullable;
  * waits until clients have invalidated their caches, and then goes into the log.
  */
 final class WritePath {
-    /** The refusal that is stored for the old request id of a renumbered call, so that a retry under the old id is never executed. */
-    private static final Problem RENUMBERED =
+    /**
+     * The refusal that is stored under a call's old {@link RequestId} once the call is to be sent under a new one. It prevents a late retry
+     * with the old id from being executed too.
+     */
+    private static final Problem OLD_REQUEST_ID_REFUSAL =
             new Problem(ProblemCode.OVERLOADED, "this call was sent again under another number");
 
     private final StateMachine state;
     private final DutyHost host;
     private final PendingCalls pendingCalls;
     private final Refusals refusals;
-    private final ChunkScheduler chunks;
+    private final ChunkScheduler chunkScheduler;
     private final WriteAdmission admission;
     private final CacheGate cacheGate;
     private final ProposedWrites proposedWrites;
@@ -46,7 +49,7 @@ final class WritePath {
             DutyHost host,
             PendingCalls pendingCalls,
             Refusals refusals,
-            ChunkScheduler chunks,
+            ChunkScheduler chunkScheduler,
             WriteAdmission admission,
             CacheGate cacheGate,
             ProposedWrites proposedWrites,
@@ -55,7 +58,7 @@ final class WritePath {
         this.host = host;
         this.pendingCalls = pendingCalls;
         this.refusals = refusals;
-        this.chunks = chunks;
+        this.chunkScheduler = chunkScheduler;
         this.admission = admission;
         this.cacheGate = cacheGate;
         this.proposedWrites = proposedWrites;
@@ -65,13 +68,14 @@ final class WritePath {
     /** Refuses a write that has reached the leader, holds it back, or proposes it once no client caches what it changes. */
     void admit(PendingCall write) {
         RequestId requestId = write.requestId();
-        forgetDeadProcess(requestId);
+        dropCallsOfPreviousProcess(requestId);
         Problem refused = refusals.find(write.key());
-        if ((refused == null && chunks.holdsBack(write))
+        if ((refused == null && chunkScheduler.holdsBack(write))
                 || (hasOutdatedIncarnation(requestId) && host.renumber(requestId))) {
             return;
-        } else if (RENUMBERED.equals(refused)) {
-            // The replica may have missed the first request to renumber the call.
+        } else if (OLD_REQUEST_ID_REFUSAL.equals(refused)) {
+            // This is a retry with the old request id. Ask the sending replica again to use a new id, because it may
+            // have missed that message.
             host.renumber(requestId);
             return;
         }
@@ -85,14 +89,16 @@ final class WritePath {
         if (refused == null) {
             write.noteIfNew(state);
             boolean mayWait = state.isAnyCaching();
-            refused = cacheGate.write(write, () -> refuseIf(write, admission.propose(write, mayWait)));
+            refused = cacheGate.write(write, () -> refuseIfProblem(write, admission.propose(write, mayWait)));
         }
-        refuseIf(write, refused);
+        refuseIfProblem(write, refused);
     }
 
     /**
-     * Whether the state would refuse the caller. Such a write usually goes through the log like any other. But it must not make others
-     * drop their cache entries first, nor tell the caller how full a directory is.
+     * Whether this is a new write that the state machine would refuse for lack of permission.
+     *
+     * <p>Such a write usually goes through the log like any other. It is refused early if it could otherwise invalidate the caches of other
+     * clients, or get a refusal that reveals how full a directory is.
      */
     private boolean isUnauthorized(PendingCall write) {
         return state.refusalOfCaller(write.call()) != null
@@ -101,12 +107,12 @@ final class WritePath {
     }
 
     /**
-     * Refuses a write whose caller lacks the permission. This reads the state, so call it only once the leadership is confirmed. If the
-     * caller has gained the permission meanwhile, there is no answer, and the caller's replica retries.
+     * Refuses a write whose caller lacks the permission. This reads the replicated state, so call it only once the leadership is confirmed.
+     * If the caller has gained the permission meanwhile, there is no answer, and the caller's replica retries.
      */
     private void refuseUnauthorized(PendingCall write) {
         if (!pendingCalls.contains(write.key())) {
-            refuseIf(write, state.refusalOfCaller(write.call()));
+            refuseIfProblem(write, state.refusalOfCaller(write.call()));
         }
     }
 
@@ -119,11 +125,12 @@ final class WritePath {
     }
 
     /**
-     * Drops the waiting calls of the sending replica's previous process, if that process had a higher incarnation than the new one. This
-     * happens if the replica restarted with a new data directory while its clock was behind. Executing such a call would make the cell
-     * forget the outcomes of the new process.
+     * Drops the waiting calls of a replica's previous process, if the replica has restarted with a lower incarnation number. Executing one
+     * of them would make the cell forget the outcomes of the new process's calls.
+     *
+     * <p>The number falls if the replica gets a new data directory while its clock is behind.
      */
-    private void forgetDeadProcess(RequestId requestId) {
+    private void dropCallsOfPreviousProcess(RequestId requestId) {
         Long last = lastIncarnations.put(requestId.replicaId(), requestId.incarnation());
         if (last != null && last > requestId.incarnation()) {
             pendingCalls.in(PendingCalls.Phase.HELD).stream()
@@ -135,10 +142,12 @@ final class WritePath {
     }
 
     /**
-     * If there is a {@code problem}, refuses the write, and remembers the refusal so that no retry is executed either. A write that was
-     * executed before gets no answer: its replica retries, and gets the stored outcome once the leader has capacity.
+     * Refuses the write if {@code problem} is not null, and remembers the refusal so that no retry is executed either.
+     *
+     * <p>A repeat of a write that was already executed is not refused, but left unanswered. Its replica then retries, and gets the stored
+     * outcome once the leader has capacity.
      */
-    private void refuseIf(PendingCall write, @Nullable Problem problem) {
+    private void refuseIfProblem(PendingCall write, @Nullable Problem problem) {
         if (problem != null && !state.isRepeat(write.requestId(), write.call())) {
             refusals.put(write.key(), problem);
             host.answer(write.requestId(), new Reply.Failed(problem));
@@ -151,27 +160,28 @@ final class WritePath {
      * @param reply null if the write has to wait until a large change has been applied in chunks. The write may itself be that change
      */
     @Nullable
-    PendingCall applied(CallKey key, @Nullable Reply reply) {
+    PendingCall onWriteApplied(CallKey key, @Nullable Reply reply) {
         PendingCall write = proposedWrites.remove(key);
         if (reply == null) {
             // A write whose client has given up must not be proposed again.
             if (write != null && !write.isAbandoned()) {
-                chunks.holdsBack(write);
+                chunkScheduler.holdsBack(write);
             }
             return null;
         }
-        write = write == null ? chunks.remove(key) : write;
+        write = write == null ? chunkScheduler.remove(key) : write;
         if (write != null && wasSkippedAsPossibleRepeat(write, reply) && host.renumber(write.requestId())) {
-            // Remember the old number: the replica sends it again if it misses the request to renumber.
-            refusals.put(key, RENUMBERED);
+            // Remember to refuse the old request id. The sending replica uses it again if it misses the message that
+            // asks for a new id.
+            refusals.put(key, OLD_REQUEST_ID_REFUSAL);
             return null;
         }
         return write;
     }
 
     /**
-     * Whether the cell did not execute a new call because it could not rule out an earlier execution. This happens if too many later calls, or
-     * a call from a process with a higher number, came before it in the log.
+     * Whether the state machine skipped a new write because it could not tell whether the write was a repeat. This happens if the write was
+     * overtaken in the log by too many later calls, or by a call from a higher incarnation of its replica.
      */
     private static boolean wasSkippedAsPossibleRepeat(PendingCall write, Reply reply) {
         return write.isNew()

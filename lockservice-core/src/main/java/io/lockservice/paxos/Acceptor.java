@@ -27,7 +27,9 @@ final class Acceptor {
      */
     private static final long MAX_SLOTS_AHEAD = 100_000;
 
-    /** The minimum memory for values after the chosen prefix. It applies if the log window's own limit is smaller. */
+    /**
+     * Accepted values that are not known to be chosen yet may use this much memory, even if the limit of the {@link LogWindow} is smaller.
+     */
     static final long LEAST_AHEAD_BYTES = 1 << 20;
 
     /** The value of {@link #leaseHolder} after a restart, if the journal does not show which replica has the lease. */
@@ -73,7 +75,7 @@ final class Acceptor {
         }
     }
 
-    /** Rejects lower numbers from now on. That alone gives the proposer of {@code number} no claim to the lease. */
+    /** Rejects proposal numbers below {@code number} from now on. This neither journals a promise nor grants a lease. */
     void rejectBelow(ProposalNumber number) {
         if (number.isAbove(promised)) {
             promised = number;
@@ -90,11 +92,11 @@ final class Acceptor {
     /** Ends recovery. A lease of {@code earlierLeaseMs} that was granted before the restart may still be valid. */
     void recovered(long earlierLeaseMs, long nowNanos) {
         if (promised.isAbove(journaledPromise)) {
-            // Either proposer may hold the lease: up to version 8, an acceptor followed a learned number without
-            // journaling a promise.
-            grant(UNKNOWN_HOLDER, earlierLeaseMs, nowNanos);
+            // The lease may belong to the proposer of the journaled promise, or to the proposer of the higher number.
+            // Up to version 8, an acceptor could grant the lease to the latter without journaling a promise.
+            grantLeaseTo(UNKNOWN_HOLDER, earlierLeaseMs, nowNanos);
         } else if (!journaledPromise.equals(ProposalNumber.NONE)) {
-            grant(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);
+            grantLeaseTo(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);
         }
     }
 
@@ -109,7 +111,7 @@ final class Acceptor {
     }
 
     /** The time until the lease that this acceptor granted is over, 0 if there is none. */
-    long leaseRestNanos(long nowNanos) {
+    long leaseRemainingNanos(long nowNanos) {
         return leaseHolder == 0 ? 0 : Math.max(0, leaseEndNanos - nowNanos);
     }
 
@@ -153,8 +155,10 @@ final class Acceptor {
     }
 
     /**
-     * Phase 2b: acknowledges the value once it is on disk. Ignores it if there is no memory for it. Returns false if the
-     * number was not adopted, because then the sender may not be the leader.
+     * Phase 2b: stores the proposed value, and acknowledges it once it is on disk. Ignores the value if there is no memory for it, or if
+     * its slot is too far ahead.
+     *
+     * @return whether this acceptor follows the sender as its leader, see {@link #adoptLeader}
      */
     boolean accept(int from, PaxosMessage.Accept accept, long nowNanos) {
         if (!adoptLeader(from, accept.number(), false, nowNanos)) {
@@ -162,15 +166,16 @@ final class Acceptor {
         }
         PaxosMessage.Accepted answer =
                 new PaxosMessage.Accepted(accept.number(), accept.round(), accept.slot(), grantedLeaseMs);
-        if (hasRoomFor(accept.slot()) && store(new LogEntry(accept.slot(), accept.number(), accept.value()))) {
+        if (hasRoomFor(accept.slot()) && storeEntry(new LogEntry(accept.slot(), accept.number(), accept.value()))) {
             host.whenDurable(() -> host.send(from, answer));
         }
         return true;
     }
 
     /**
-     * Handles a heartbeat: grants the lease, and answers if the heartbeat asks for that. Returns false if the proposal number was not
-     * adopted, because then the sender may not be the leader.
+     * Handles a heartbeat: grants the lease, and answers if the heartbeat asks for an answer.
+     *
+     * @return whether this acceptor follows the sender as its leader, see {@link #adoptLeader}
      */
     boolean heartbeat(int from, PaxosMessage.Heartbeat heartbeat, long nowNanos) {
         if (!adoptLeader(from, heartbeat.number(), heartbeat.knowsAllBefore(), nowNanos)) {
@@ -193,22 +198,22 @@ final class Acceptor {
     void acceptOwn(LogEntry entry, long nowNanos) {
         Check.that(entry.number().equals(promised), "a leader proposes under the number it was promised");
         grantLease(entry.number(), nowNanos);
-        Check.that(store(entry), "a leader's own slots are within reach");
+        Check.that(storeEntry(entry), "a leader's own slots are within reach");
     }
 
     /** Grants the lease to this replica itself, which leads under {@code number}. */
     void grantLease(ProposalNumber number, long nowNanos) {
-        grant(self, settings.get(PAXOS_LEASE_MS), nowNanos);
+        grantLeaseTo(self, settings.get(PAXOS_LEASE_MS), nowNanos);
     }
 
     /**
      * Grants the lease to {@code leader}. A running lease of that leader is never shortened, because the leader may not know of the later
      * grant.
      */
-    private void grant(int leader, long leaseMs, long nowNanos) {
+    private void grantLeaseTo(int leader, long leaseMs, long nowNanos) {
         long endNanos = nowNanos + leaseMs * 1_000_000;
         if (leaseHolder == UNKNOWN_HOLDER) {
-            // The recovered lease may be this leader's, so it must not get shorter.
+            // The lease from before the restart may belong to this leader, so it must not get shorter.
             leaseHolder = leader;
         }
         if (leaseHolder != leader || endNanos - leaseEndNanos > 0) {
@@ -229,8 +234,10 @@ final class Acceptor {
     }
 
     /**
-     * Follows the leader with this number, and grants it the lease. While the lease of a third replica lasts, the sender must show that
-     * it {@linkplain PaxosMessage.Heartbeat#knowsAllBefore knows all earlier slots}.
+     * Follows the sender as the leader and grants it the lease, unless a higher proposal number was promised. Returns whether it did.
+     *
+     * <p>While a third replica still has the lease, the sender is followed only if it {@linkplain PaxosMessage.Heartbeat#knowsAllBefore
+     * knows all earlier slots}.
      */
     private boolean adoptLeader(int from, ProposalNumber number, boolean knowsAllBefore, long nowNanos) {
         if (promised.isAbove(number)) {
@@ -244,15 +251,16 @@ final class Acceptor {
         promise(number);
         leaseLength.heard(number, nowNanos);
         grantedLeaseMs = host.readsLeases(from) ? leaseLength.ms() : settings.get(PAXOS_LEASE_MS);
-        grant(from, grantedLeaseMs, nowNanos);
+        grantLeaseTo(from, grantedLeaseMs, nowNanos);
         return true;
     }
 
     /** Stores the entry, unless its slot is chosen. Returns whether the entry may be acknowledged once it is durable. */
-    private boolean store(LogEntry entry) {
+    private boolean storeEntry(LogEntry entry) {
         if (entry.slot() <= log.chosenSlot()) {
             LogEntry chosen = log.get(entry.slot());
-            // A different value is from a leader that was replaced. This acceptor learned the chosen one from a peer.
+            // The slot is already chosen, so do not acknowledge a different value. Such a value comes from a leader
+            // that was replaced.
             return chosen == null || chosen.value().equals(entry.value());
         }
         if (entry.slot() > log.chosenSlot() + MAX_SLOTS_AHEAD) {

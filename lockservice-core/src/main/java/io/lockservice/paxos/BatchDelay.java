@@ -63,7 +63,7 @@ final class BatchDelay {
      * Returns how much longer the leader waits for further commands, or 0. {@code queued} is the number of urgent commands in
      * the queue.
      */
-    long restNanos(int queued, long nowNanos) {
+    long nanosUntilDue(int queued, long nowNanos) {
         return queued > 0 && queued < expectedCommands ? Math.max(0, endNanos - nowNanos) : 0;
     }
 }

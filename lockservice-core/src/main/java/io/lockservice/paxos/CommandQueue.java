@@ -50,7 +50,7 @@ final class CommandQueue {
 
     /** Whether the first commands need a slot now, while {@code openSlots} are not chosen yet. */
     boolean isDue(int openSlots, long nowNanos) {
-        return isHurried || bytes >= batchBytes || (urgent > 0 && openSlots == 0 && gatheringNanos(nowNanos) == 0);
+        return isHurried || bytes >= batchBytes || (urgent > 0 && openSlots == 0 && nanosUntilBatchDue(nowNanos) == 0);
     }
 
     /** No slot is open. */
@@ -59,8 +59,8 @@ final class CommandQueue {
     }
 
     /** How much longer urgent commands wait for more, although no slot is open; 0 if none do. */
-    long gatheringNanos(long nowNanos) {
-        return batchDelay.restNanos(urgent, nowNanos);
+    long nanosUntilBatchDue(long nowNanos) {
+        return batchDelay.nanosUntilDue(urgent, nowNanos);
     }
 
     /** Makes all commands due. */

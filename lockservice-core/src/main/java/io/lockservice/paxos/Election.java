@@ -40,8 +40,8 @@ final class Election {
     }
 
     /** Schedules the next probe for when the lease that this replica has granted is over, if nothing happens before. */
-    void awaitLease(long leaseRestNanos, long nowNanos) {
-        postpone(0, nowNanos + leaseRestNanos);
+    void awaitLease(long leaseRemainingNanos, long nowNanos) {
+        postpone(0, nowNanos + leaseRemainingNanos);
     }
 
     /** Schedules the next probe after {@code afterMs} and a random delay. */
@@ -64,7 +64,7 @@ final class Election {
     }
 
     /** The time until the next probe, {@link Long#MAX_VALUE} if this replica may not lead. */
-    long restNanos(long nowNanos) {
+    long nanosUntilDue(long nowNanos) {
         return membership.isVoter() ? dueNanos - nowNanos : Long.MAX_VALUE;
     }
 

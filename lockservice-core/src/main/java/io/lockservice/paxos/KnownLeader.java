@@ -51,7 +51,7 @@ final class KnownLeader {
     }
 
     /** The time until a leader other than {@code self} is forgotten if it stays silent, {@link Long#MAX_VALUE} if there is none. */
-    long restNanos(int self, long nowNanos) {
+    long nanosUntilDue(int self, long nowNanos) {
         return id == 0 || id == self ? Long.MAX_VALUE : heardNanos + leaseNanos + 1 - nowNanos;
     }
 

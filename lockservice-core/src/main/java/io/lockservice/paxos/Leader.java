@@ -58,8 +58,8 @@ final class Leader {
     private static final long MAX_RECONFIGURE_WAIT_NANOS = 1_000_000_000;
 
     /**
-     * A configuration change holds up commands only if the new voters lag by at most this many slots. Otherwise they would not catch up in
-     * time.
+     * Commands are held up for a configuration change only if a majority of the new voters lags by at most this many slots. Voters that lag
+     * further would not catch up within {@link #MAX_RECONFIGURE_WAIT_NANOS}.
      */
     static final long MAX_RECONFIGURE_LAG_SLOTS = 1_000;
 
@@ -84,7 +84,7 @@ final class Leader {
     private long lastAnnouncedNanos;
     private long lastAnnouncedSlot;
     private long slotToAnnounceAtOnce;
-    private long barrierSlot;
+    private long openReconfigurationSlot;
     private long reconfiguredSlot;
     private @Nullable Configuration pendingConfiguration;
     private boolean isChangeForced;
@@ -116,9 +116,11 @@ final class Leader {
     }
 
     /**
-     * Called when the configuration chosen in {@code slot} takes effect. Returns whether this leader may continue. It may if it proposed
-     * the change itself, because then no other replica can have proposed anything under the new configuration. It also may if the acceptors
-     * that promised are a majority of the new configuration.
+     * Called when the configuration chosen in {@code slot} takes effect. Returns whether this replica may continue to lead.
+     *
+     * <p>It must still be a voter, and its phase 1 must still be valid. Phase 1 is valid if the acceptors that promised are a majority of
+     * the new configuration. It is also valid if this leader proposed the change, because then no other replica can have proposed anything
+     * under the new configuration.
      */
     boolean reconfigured(long slot, long nowNanos) {
         boolean isOwn = proposing && slot > proposer.lastSlot();
@@ -137,17 +139,17 @@ final class Leader {
      */
     boolean isReconfiguring() {
         return pendingConfiguration != null
-                || barrierSlot != 0
+                || openReconfigurationSlot != 0
                 || slotKnownToQuorumOf(membership.configuration()) < reconfiguredSlot;
     }
 
     /**
-     * Proposes a configuration, which must be one step away from the current one. Returns false if another change is
-     * pending. The change is abandoned unless a majority of {@code next} responds from now on. Earlier responses do not
-     * count, because a replica may have died since.
+     * Proposes the configuration {@code next}, which may differ from the current one by at most one voter. Returns false if another change
+     * is pending. The change is abandoned unless a majority of {@code next} responds from now on. Earlier responses do not count, because a
+     * replica may have died since.
      *
-     * @param anyway use the last reports of the followers instead of waiting for responses. If no majority of {@code
-     *     next} is running, the cell stops until there is one
+     * @param anyway use the last reports of the followers instead of waiting for responses. If no majority of {@code next} is running, the
+     *     cell stops until there is one
      */
     boolean reconfigure(Configuration next, boolean anyway, long nowNanos) {
         if (isReconfiguring()) {
@@ -165,7 +167,7 @@ final class Leader {
      * Whether a majority of {@code next} has everything that was decided before. It would not be enough that old and
      * new majorities share a voter: that voter may have accepted the last slot without having the ones before it.
      */
-    private boolean isKnownToMajorityOf(Configuration next) {
+    private boolean isLogKnownToMajorityOf(Configuration next) {
         return openSlots.isEmpty() && slotKnownToQuorumOf(next) >= nextSlot - 1;
     }
 
@@ -175,7 +177,7 @@ final class Leader {
         return next.reachedByQuorum(known, -1);
     }
 
-    /** The learners that have enough of the log to become voters. */
+    /** Returns the ids of the non-voting members (learners) that have enough of the log to become voters. */
     List<Integer> learnersCaughtUp() {
         return followers.learnersCaughtUp(chosenSlot);
     }
@@ -219,15 +221,15 @@ final class Leader {
         }
         nextSlot = slot + 1;
         proposing = true;
-        proposeAccepted(nowNanos);
+        reproposeAcceptedValues(nowNanos);
     }
 
     /**
      * Re-proposes what phase 1 found. Stops at a configuration change, because the new configuration decides the slots
      * after it.
      */
-    private void proposeAccepted(long nowNanos) {
-        while (barrierSlot == 0 && nextSlot <= proposer.lastSlot()) {
+    private void reproposeAcceptedValues(long nowNanos) {
+        while (openReconfigurationSlot == 0 && nextSlot <= proposer.lastSlot()) {
             openSlot(proposer.valueFor(nextSlot), nowNanos);
         }
     }
@@ -237,23 +239,24 @@ final class Leader {
         if (openSlots.isEmpty()) {
             queue.allChosen(nowNanos);
         }
-        proposeWaiting(nowNanos);
-        announce(nowNanos);
+        proposeQueuedCommands(nowNanos);
+        announceChosenSlots(nowNanos);
     }
 
     /** The time until the commands that wait for a batch need a {@link #flush}; 0 if none wait. */
-    long gatheringNanos(long nowNanos) {
-        return queue.gatheringNanos(nowNanos);
+    long nanosUntilBatchDue(long nowNanos) {
+        return queue.nanosUntilBatchDue(nowNanos);
     }
 
     /**
-     * Reports newly chosen slots to the followers if no slot is open or about to be. Usually the next proposal reports them. Without
-     * one, a watch or a read at a follower would see a write only after the next heartbeat. Nobody has to answer: the
-     * followers have just granted the lease when they accepted the value.
+     * Tells the followers about newly chosen slots, if no proposal is about to tell them. Otherwise a watch or a read at a follower would
+     * see a write only after the next heartbeat.
+     *
+     * <p>The message asks for no answer, because the followers have just renewed the lease when they accepted the value.
      */
-    private void announce(long nowNanos) {
+    private void announceChosenSlots(long nowNanos) {
         boolean hasUnannouncedSlots =
-                lastAnnouncedSlot < chosenSlot && openSlots.isEmpty() && gatheringNanos(nowNanos) == 0;
+                lastAnnouncedSlot < chosenSlot && openSlots.isEmpty() && nanosUntilBatchDue(nowNanos) == 0;
         boolean isDue = hasUnannouncedSlots
                 && settings.get(PAXOS_ANNOUNCE_MS) < settings.get(PAXOS_HEARTBEAT_MS)
                 && nowNanos - lastAnnouncedNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000;
@@ -267,21 +270,23 @@ final class Leader {
         slotToAnnounceAtOnce = chosenSlot;
     }
 
-    private void proposeWaiting(long nowNanos) {
-        if (!proposing || barrierSlot != 0) {
+    private void proposeQueuedCommands(long nowNanos) {
+        if (!proposing || openReconfigurationSlot != 0) {
             return;
         }
-        proposeAccepted(nowNanos);
+        reproposeAcceptedValues(nowNanos);
         Configuration next = pendingConfiguration;
-        if (barrierSlot == 0 && next != null && (isChangeForced || rounds.isAnsweredBy(next, changeRequestedNanos))) {
-            if (isKnownToMajorityOf(next)) {
+        if (openReconfigurationSlot == 0
+                && next != null
+                && (isChangeForced || rounds.isAnsweredBy(next, changeRequestedNanos))) {
+            if (isLogKnownToMajorityOf(next)) {
                 pendingConfiguration = null;
                 openSlot(Value.reconfigure(next), nowNanos);
             } else if (slotKnownToQuorumOf(next) >= nextSlot - MAX_RECONFIGURE_LAG_SLOTS) {
                 return;
             }
         }
-        while (barrierSlot == 0
+        while (openReconfigurationSlot == 0
                 && queue.isDue(openSlots.size(), nowNanos)
                 && openSlots.size() < settings.getInt(PAXOS_PIPELINE_SLOTS)) {
             openSlot(Value.batch(queue.nextBatch(nowNanos)), nowNanos);
@@ -294,7 +299,7 @@ final class Leader {
         OpenSlot slot = new OpenSlot(entry, nowNanos);
         openSlots.put(entry.slot(), slot);
         if (value.configuration() != null) {
-            barrierSlot = entry.slot();
+            openReconfigurationSlot = entry.slot();
         }
         // One message for all followers, so that it is encoded only once.
         PaxosMessage.Accept accept = acceptMessageFor(slot, rounds.at(nowNanos));
@@ -309,7 +314,7 @@ final class Leader {
             }
         }
         acceptor.acceptOwn(entry, nowNanos);
-        host.whenDurable(() -> vote(self, entry.slot()));
+        host.whenDurable(() -> countVote(self, entry.slot()));
     }
 
     private PaxosMessage.Accept acceptMessageFor(OpenSlot slot, long round) {
@@ -323,11 +328,11 @@ final class Leader {
         }
         recordResponse(from, accepted.round(), accepted.leaseMs(), nowNanos);
         followers.accepted(from, accepted.slot(), nowNanos);
-        vote(from, accepted.slot());
+        countVote(from, accepted.slot());
     }
 
     /** Counts a vote for a slot. Slots are chosen in order, each once a majority has voted for it. */
-    private void vote(int voter, long slotNumber) {
+    private void countVote(int voter, long slotNumber) {
         OpenSlot slot = openSlots.get(slotNumber);
         if (slot == null) {
             return;
@@ -338,8 +343,8 @@ final class Leader {
             LogEntry chosen = openSlots.pollFirstEntry().getValue().entry;
             Check.that(chosen.slot() == chosenSlot + 1, "slots are chosen in order", chosen.slot(), chosenSlot);
             chosenSlot++;
-            if (chosenSlot == barrierSlot) {
-                barrierSlot = 0;
+            if (chosenSlot == openReconfigurationSlot) {
+                openReconfigurationSlot = 0;
                 reconfiguredSlot = chosenSlot;
             }
             learner.chooseNext();
@@ -389,8 +394,8 @@ final class Leader {
         }
     }
 
-    /** The time until something is due, if no message or command arrives before. */
-    long restNanos(long nowNanos) {
+    /** Returns the time until this leader has work to do, such as a heartbeat, if no message or command arrives before. */
+    long nanosUntilDue(long nowNanos) {
         if (!proposing || !openSlots.isEmpty() || !queue.isEmpty() || pendingConfiguration != null) {
             return 0;
         }
@@ -414,7 +419,7 @@ final class Leader {
     private void resendOpenSlots(long nowNanos) {
         for (OpenSlot slot : openSlots.values()) {
             List<Integer> late = followers.ids().stream()
-                    .filter(id -> isLate(slot, id, nowNanos))
+                    .filter(id -> isVoteOverdue(slot, id, nowNanos))
                     .toList();
             if (!late.isEmpty()) {
                 // One message for all late followers, so that it is encoded only once.
@@ -431,7 +436,7 @@ final class Leader {
      * Whether a follower responds and should have accepted the value by now. A value that is probably still in flight is
      * not late: on a slow network a full pipeline takes longer than the retransmission time, and repeats would add to that.
      */
-    private boolean isLate(OpenSlot slot, int follower, long nowNanos) {
+    private boolean isVoteOverdue(OpenSlot slot, int follower, long nowNanos) {
         long retransmitNanos =
                 settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000 + host.lines().delayNanos(follower);
         return slot.isOlderThan(retransmitNanos, follower, nowNanos)
@@ -487,9 +492,11 @@ final class Leader {
     }
 
     /**
-     * Whether this leader has tried for longer than a lease to learn a slot that an acceptor reported as chosen. There are two causes. The
-     * acceptor may have restarted and know the slot only as accepted, which a new phase 1 will report. Or the link from the acceptor is
-     * slow, and the cell would wait for the whole missing log.
+     * Whether this new leader still cannot propose, because it has tried for longer than a lease to learn a slot that an acceptor reported
+     * as chosen.
+     *
+     * <p>The acceptor may have restarted, and now know the slot only as accepted; a new phase 1 then finds the value. Or the link from the
+     * acceptor is slow, and the cell would have to wait for the whole missing log.
      */
     boolean isStuck(long nowNanos) {
         return !proposing

@@ -69,7 +69,7 @@ public final class Leadership {
     /** Ends recovery. */
     void start(long nowNanos) {
         election.seen(acceptor.promised());
-        election.awaitLease(acceptor.leaseRestNanos(nowNanos), nowNanos);
+        election.awaitLease(acceptor.leaseRemainingNanos(nowNanos), nowNanos);
     }
 
     /** A follower has accepted a value (phase 2b). */
@@ -142,12 +142,12 @@ public final class Leadership {
     }
 
     /** The time until something is due, if no message or command arrives before. */
-    long restNanos(long nowNanos) {
+    long nanosUntilDue(long nowNanos) {
         if (candidacy != null) {
             return 0;
         }
-        long ownNanos = leader == null ? election.restNanos(nowNanos) : leader.restNanos(nowNanos);
-        return Math.min(ownNanos, known.restNanos(self, nowNanos));
+        long ownNanos = leader == null ? election.nanosUntilDue(nowNanos) : leader.nanosUntilDue(nowNanos);
+        return Math.min(ownNanos, known.nanosUntilDue(self, nowNanos));
     }
 
     /** Does what is due at {@code nowNanos}. */
@@ -316,7 +316,7 @@ public final class Leadership {
             giveUp(nowNanos);
         }
         known.heard(number, nowNanos);
-        election.awaitLease(acceptor.leaseRestNanos(nowNanos), nowNanos);
+        election.awaitLease(acceptor.leaseRemainingNanos(nowNanos), nowNanos);
         learner.chosenUpTo(from, number, chosenSlot, nowNanos);
     }
 
@@ -439,8 +439,8 @@ public final class Leadership {
     }
 
     /** The time until the commands that wait for a batch need a {@link #flush}; 0 if none wait. */
-    public long gatheringNanos(long nowNanos) {
-        return leader == null ? 0 : leader.gatheringNanos(nowNanos);
+    public long nanosUntilBatchDue(long nowNanos) {
+        return leader == null ? 0 : leader.nanosUntilBatchDue(nowNanos);
     }
 
     /** The current leader as far as this replica knows, 0 for none. */

@@ -317,7 +317,7 @@ public final class Learner {
     }
 
     /** The time that a peer still has to send missing slots, {@link Long#MAX_VALUE} if this replica lacks none. */
-    long restNanos(long nowNanos) {
+    long nanosUntilDue(long nowNanos) {
         return log.chosenSlot() < targetSlot && !isProposalOnItsWay()
                 ? askedNanos + replyNanos() - nowNanos
                 : Long.MAX_VALUE;

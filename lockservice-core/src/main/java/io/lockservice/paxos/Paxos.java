@@ -241,8 +241,8 @@ public final class Paxos {
     }
 
     /** The time until something is due, if no message or command arrives before. */
-    public long restNanos(long nowNanos) {
-        return Math.min(learner.restNanos(nowNanos), leadership.restNanos(nowNanos));
+    public long nanosUntilDue(long nowNanos) {
+        return Math.min(learner.nanosUntilDue(nowNanos), leadership.nanosUntilDue(nowNanos));
     }
 
     /** Does what is due at {@code nowNanos}. */

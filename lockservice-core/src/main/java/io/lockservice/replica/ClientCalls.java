@@ -101,7 +101,7 @@ final class ClientCalls implements GatewayHost {
                 && called.call().request() instanceof Request.Read;
         if (!stale) {
             long sinceNanos = hasEffect(called.call()) ? nowNanos - stalledNanos : nowNanos;
-            gateway.called(
+            gateway.acceptCall(
                     called.callId(), called.call(), called.orderingKey(), called.timeoutMs(), sinceNanos, nowNanos);
             return;
         }
@@ -111,7 +111,7 @@ final class ClientCalls implements GatewayHost {
     private void readHere(Input.Called called) {
         if (state.holdsBack(called.call())) {
             // The read waits at the leader, where it has a deadline.
-            gateway.called(called.callId(), called.call(), called.timeoutMs(), nowNanos, nowNanos);
+            gateway.acceptCall(called.callId(), called.call(), called.timeoutMs(), nowNanos, nowNanos);
             return;
         }
         long ageMs = leadership.stateAgeMs(nowNanos);
@@ -139,20 +139,20 @@ final class ClientCalls implements GatewayHost {
         } else if (message instanceof Message.CallGone gone) {
             term.get().gone(from, gone.incarnation(), gone.callId());
         } else if (message instanceof Message.ForwardOutdated outdated) {
-            gateway.outdated(outdated.incarnation(), from, outdated.sequence());
+            gateway.onOutdatedTerm(outdated.incarnation(), from, outdated.sequence());
         } else if (message instanceof Message.ForwardAnswer answer) {
             observer.answered(
                     answer.incarnation(), answer.callId(), answer.answer().reply());
-            gateway.answered(
+            gateway.onAnswer(
                     answer.incarnation(),
                     answer.callId(),
                     new Gateway.Leadership(from, answer.sequence()),
                     answer.answer().reply(),
                     callId -> outbox.add(new Effect.Respond(callId, answer.answer())));
         } else if (message instanceof Message.Delayed delayed) {
-            gateway.delayed(delayed.incarnation(), delayed.callId(), from, delayed.awaited());
+            gateway.onCallDelayed(delayed.incarnation(), delayed.callId(), from, delayed.awaited());
         } else if (message instanceof Message.Renumber renumber) {
-            gateway.follow(renumber.known());
+            gateway.raiseIncarnationAbove(renumber.known());
             gateway.renumber(
                     renumber.incarnation(),
                     renumber.callId(),
@@ -185,7 +185,7 @@ final class ClientCalls implements GatewayHost {
         Answer answer = answer(knownTo(requestId.replicaId(), elapsed.complete(reply)));
         if (requestId.replicaId() == self) {
             observer.answered(requestId.incarnation(), requestId.callId(), reply);
-            gateway.answered(
+            gateway.onAnswer(
                     requestId.incarnation(),
                     requestId.callId(),
                     new Gateway.Leadership(self, leaderSequence()),
@@ -233,7 +233,7 @@ final class ClientCalls implements GatewayHost {
     /** See {@link io.lockservice.leader.step.DutyHost#delayed}. */
     void delayed(RequestId requestId, String awaited) {
         if (requestId.replicaId() == self) {
-            gateway.delayed(requestId.incarnation(), requestId.callId(), self, awaited);
+            gateway.onCallDelayed(requestId.incarnation(), requestId.callId(), self, awaited);
         } else if (versions.knows(requestId.replicaId(), Feature.TOLD_READERS)) {
             send(requestId.replicaId(), new Message.Delayed(requestId.incarnation(), requestId.callId(), awaited));
         }
@@ -242,7 +242,7 @@ final class ClientCalls implements GatewayHost {
     /** See {@link io.lockservice.leader.step.DutyHost#renumber}. */
     boolean renumber(RequestId requestId) {
         if (requestId.replicaId() == self) {
-            gateway.follow(state.incarnationOf(self));
+            gateway.raiseIncarnationAbove(state.incarnationOf(self));
             Gateway.Leadership own = new Gateway.Leadership(self, leaderSequence());
             gateway.renumber(requestId.incarnation(), requestId.callId(), own, nowNanos);
             return true;

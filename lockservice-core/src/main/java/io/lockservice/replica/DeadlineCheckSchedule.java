@@ -28,10 +28,10 @@ final class DeadlineCheckSchedule {
         return nowNanos - checkedNanos >= tickNanos;
     }
 
-    /** The deadlines were checked, and none is due within {@code restNanos} unless something happens. */
-    void checked(long restNanos, long nowNanos) {
+    /** The deadlines were checked, and none is due within {@code nanosUntilDue} unless something happens. */
+    void checked(long nanosUntilDue, long nowNanos) {
         checkedNanos = nowNanos;
-        dueNanos = nowNanos + Math.max(tickNanos, Math.min(restNanos, LONGEST_REST_NANOS));
+        dueNanos = nowNanos + Math.max(tickNanos, Math.min(nanosUntilDue, LONGEST_REST_NANOS));
     }
 
     /** Something happened. */

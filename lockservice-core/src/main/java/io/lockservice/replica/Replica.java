@@ -242,7 +242,7 @@ public final class Replica {
             checkDeadlines();
             outbox.release();
         }
-        gateway.look(nanos);
+        gateway.processDueCalls(nanos);
         term.goOn();
         leadership.flush(nanos);
         outbox.release();
@@ -255,7 +255,7 @@ public final class Replica {
             happened.clear();
         }
         if (checks) {
-            deadlineChecks.checked(restNanos(), nanos);
+            deadlineChecks.checked(nanosUntilDue(), nanos);
         }
         if (isDisturbed) {
             deadlineChecks.disturbed(nanos);
@@ -284,9 +284,9 @@ public final class Replica {
             return nowNanos;
         }
         // Commands gather for less than a tick.
-        long gatheringNanos = leadership.gatheringNanos(nowNanos);
-        boolean isSooner = gatheringNanos > 0 && gatheringNanos < deadlineChecks.dueNanos() - nowNanos;
-        return isSooner ? nowNanos + gatheringNanos : deadlineChecks.dueNanos();
+        long nanosUntilBatchDue = leadership.nanosUntilBatchDue(nowNanos);
+        boolean isSooner = nanosUntilBatchDue > 0 && nanosUntilBatchDue < deadlineChecks.dueNanos() - nowNanos;
+        return isSooner ? nowNanos + nanosUntilBatchDue : deadlineChecks.dueNanos();
     }
 
     /** Heartbeats, their answers and reports arrive all the time, and what they change is handled at once. */
@@ -312,7 +312,7 @@ public final class Replica {
         bootstrap.tick(nowNanos);
         diskSpace.tick(nowNanos);
         heaps.tick(nowNanos);
-        gateway.follow(state.incarnationOf(settings.replicaId()));
+        gateway.raiseIncarnationAbove(state.incarnationOf(settings.replicaId()));
         reportToPeers();
         if (nowNanos - seenNanos >= LOOK_EVERY_NANOS || leadership.leader() != seenLeader) {
             lastSeen = describeCell();
@@ -341,14 +341,14 @@ public final class Replica {
      * The time until something is due, if nothing happens before. Leaves out what is done twice a second or less often, because
      * {@link DeadlineCheckSchedule} allows no long rest anyway.
      */
-    private long restNanos() {
+    private long nanosUntilDue() {
         if (checkpoints.isBusy()
                 || administration.isBusy()
                 || !paxos.membership().isMember()) {
             return 0;
         }
-        long ofCalls = Math.min(term.restNanos(), gateway.restNanos(nowNanos));
-        return Math.min(paxos.restNanos(nowNanos), ofCalls);
+        long ofCalls = Math.min(term.nanosUntilDue(), gateway.nanosUntilDue(nowNanos));
+        return Math.min(paxos.nanosUntilDue(nowNanos), ofCalls);
     }
 
     private void take(Input input) {
@@ -363,7 +363,7 @@ public final class Replica {
         } else if (input instanceof Input.Called called) {
             calls.called(called);
         } else if (input instanceof Input.Gone gone) {
-            gateway.gone(gone.callId());
+            gateway.abandonCall(gone.callId());
         } else if (input instanceof Input.LogRead result) {
             paxos.learner().logRead(result.read(), result.entries());
         } else if (input instanceof Input.ClockJumped) {
@@ -379,7 +379,7 @@ public final class Replica {
             heaps.limit(limit.bytes());
             paxos.limitMemory(limit.bytes());
             reads.limit(MemoryBudget.bufferBytes(limit.bytes()));
-            gateway.limit(Math.max(
+            gateway.limitOpenCallBytes(Math.max(
                     MemoryBudget.callBytes(limit.bytes()),
                     2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
         } else if (input instanceof Input.CheckpointInstalled installed) {

@@ -1,7 +1,7 @@
 /**
- * Describes what each request reads and changes, without looking at the state. {@link io.lockservice.request.RequestKind} has its fixed
- * facts, and {@link io.lockservice.request.Footprint} what it reads and changes. Other packages read these, and do not list the kinds of
- * requests themselves.
+ * Describes what each request reads and changes, without looking at the replicated state. {@link io.lockservice.request.RequestKind} has
+ * its fixed facts, and {@link io.lockservice.request.Footprint} what it reads and changes. Other packages read these, and do not list the
+ * kinds of requests themselves.
  */
 @NullMarked
 package io.lockservice.request;

@@ -1,11 +1,11 @@
 /**
- * Lets a lagging replica fetch a checkpoint from a peer, in chunks, if the peers' logs no longer go back far enough or would cost more than
- * the state.
+ * Lets a lagging replica fetch a checkpoint from a peer, in chunks. The replica must do so if its peers no longer have the log entries that
+ * it lacks. It may also do so if loading a checkpoint is less work than applying those entries.
  *
- * <p>Treats a checkpoint as bytes with a name. What is in it belongs in {@code checkpoint}.
+ * <p>A follower is preferred as the sender. The optional transfer is left out if no other follower is up, if the sender or the receiver is
+ * low on disk space, or if one of them runs version 7. The replica then catches up from the log.
  *
- * <p>A follower is preferred as the sender. As long as the log is available, a replica catches up from the log in three cases: no other
- * follower is up, the sender or the receiver is low on disk space, or one of them runs version 7.
+ * <p>This package treats a checkpoint as bytes with a name. The package {@code checkpoint} defines its content.
  */
 @NullMarked
 package io.lockservice.transfer;

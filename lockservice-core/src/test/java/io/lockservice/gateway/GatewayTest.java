@@ -60,13 +60,13 @@ class GatewayTest {
         Set<Long> taken = new HashSet<>();
         for (long process = 92_671; process < 92_681; process++) {
             for (long known = 100_002; known < 100_012; known++) {
-                long number = Gateway.numberAbove(known, process);
+                long number = Gateway.incarnationAbove(known, process);
                 assertTrue(number > known);
                 taken.add(number);
             }
         }
         assertEquals(10, taken.size());
-        assertEquals(1_790_000_001, Gateway.numberAbove(1_790_000_000, 1_790_000_001));
+        assertEquals(1_790_000_001, Gateway.incarnationAbove(1_790_000_000, 1_790_000_001));
     }
 
     @Test
@@ -82,16 +82,16 @@ class GatewayTest {
         int sessions = 2 * Gateway.MAX_DUE_CALLS_PER_STEP;
         Gateway large = new Gateway(SELF, INCARNATION, sessions, WINDOW_BYTES, host);
         for (int id = 1; id <= sessions; id++) {
-            large.called(id, ClientCall.of(new Request.KeepAlive("s" + id, 0, 0)), 5_000, 0, 0);
+            large.acceptCall(id, ClientCall.of(new Request.KeepAlive("s" + id, 0, 0)), 5_000, 0, 0);
         }
-        large.called(sessions + 1, ClientCall.of(WRITE), 5_000, 0, 0);
+        large.acceptCall(sessions + 1, ClientCall.of(WRITE), 5_000, 0, 0);
 
         host.leader = 2;
-        large.look(MS);
+        large.processDueCalls(MS);
         assertEquals("2<-2001/2001", host.brought().get(0));
         assertEquals(1 + Gateway.MAX_DUE_CALLS_PER_STEP, host.brought().size());
-        assertEquals(0, large.restNanos(MS));
-        large.look(2 * MS);
+        assertEquals(0, large.nanosUntilDue(MS));
+        large.processDueCalls(2 * MS);
         assertEquals(1 + sessions, Set.copyOf(host.brought()).size());
     }
 
@@ -105,9 +105,9 @@ class GatewayTest {
         }
         call(answered + 1, WRITE, 5_000, 100);
 
-        gateway.look(100 * MS);
+        gateway.processDueCalls(100 * MS);
 
-        assertEquals(300 * MS, gateway.restNanos(100 * MS));
+        assertEquals(300 * MS, gateway.nanosUntilDue(100 * MS));
         look(101, 400);
         assertEquals(answered + 2, host.brought().size(), "the open call is still retried");
     }
@@ -127,7 +127,7 @@ class GatewayTest {
         look(0, 500);
         assertEquals(List.of(), host.brought());
         host.leader = 3;
-        gateway.look(501 * MS);
+        gateway.processDueCalls(501 * MS);
         assertEquals(List.of("3<-1/1"), host.brought());
     }
 
@@ -147,17 +147,17 @@ class GatewayTest {
         host.leader = 2;
         call(7, WRITE, 5_000, 0);
         gateway.renumber(INCARNATION, 7, new Gateway.Leadership(3, 1), 0);
-        gateway.look(0);
+        gateway.processDueCalls(0);
         assertEquals(List.of("2<-7/7"), host.brought(), "only the leader that was asked last may say so");
         gateway.renumber(INCARNATION, 7, BY_TWO, 0);
-        gateway.look(0);
+        gateway.processDueCalls(0);
         assertEquals(List.of("2<-7/7", "2<-8/8"), host.brought());
         call(8, WRITE, 5_000, 0);
         assertEquals("2<-9/8", host.brought().get(2), "numbers are never used twice");
         List<Long> answered = new ArrayList<>();
-        gateway.answered(INCARNATION, 7, BY_TWO, DONE, answered::add);
-        gateway.answered(INCARNATION, 8, BY_TWO, DONE, answered::add);
-        gateway.answered(INCARNATION, 9, BY_TWO, DONE, answered::add);
+        gateway.onAnswer(INCARNATION, 7, BY_TWO, DONE, answered::add);
+        gateway.onAnswer(INCARNATION, 8, BY_TWO, DONE, answered::add);
+        gateway.onAnswer(INCARNATION, 9, BY_TWO, DONE, answered::add);
         assertEquals(List.of(7L, 8L), answered);
     }
 
@@ -166,9 +166,9 @@ class GatewayTest {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
         call(2, READ, 5_000, 0);
-        gateway.look(0);
+        gateway.processDueCalls(0);
         host.leader = 3;
-        gateway.look(1 * MS);
+        gateway.processDueCalls(1 * MS);
         assertEquals(List.of("2<-1/1", "2<-2/1", "3<-1/1", "3<-2/1"), host.brought());
     }
 
@@ -176,9 +176,9 @@ class GatewayTest {
     void openCallsAreHandledAgainWhenThisReplicaLeadsAgain() {
         host.leader = SELF;
         call(1, WRITE, 5_000, 0);
-        gateway.look(0);
+        gateway.processDueCalls(0);
         gateway.forgetOwnLeadership();
-        gateway.look(1 * MS);
+        gateway.processDueCalls(1 * MS);
         assertEquals(List.of("1<-1/1", "1<-1/1"), host.brought());
     }
 
@@ -187,7 +187,7 @@ class GatewayTest {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
         host.sequence = 2;
-        gateway.look(1 * MS);
+        gateway.processDueCalls(1 * MS);
         assertEquals(List.of("2<-1/1", "2<-1/1"), host.brought());
         assertEquals(List.of(1L, 2L), host.sequences);
     }
@@ -196,16 +196,16 @@ class GatewayTest {
     void aCallThatReachedAnOutdatedTermIsSentToTheCurrentOne() {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
-        gateway.outdated(INCARNATION - 1, 2, 7);
-        gateway.outdated(INCARNATION, 3, 7);
-        gateway.outdated(INCARNATION, 2, 1);
-        gateway.look(1 * MS);
+        gateway.onOutdatedTerm(INCARNATION - 1, 2, 7);
+        gateway.onOutdatedTerm(INCARNATION, 3, 7);
+        gateway.onOutdatedTerm(INCARNATION, 2, 1);
+        gateway.processDueCalls(1 * MS);
         assertEquals(List.of(1L), host.sequences);
-        gateway.outdated(INCARNATION, 2, 7);
-        gateway.outdated(INCARNATION, 2, 7);
-        gateway.look(2 * MS);
+        gateway.onOutdatedTerm(INCARNATION, 2, 7);
+        gateway.onOutdatedTerm(INCARNATION, 2, 7);
+        gateway.processDueCalls(2 * MS);
         host.sequence = 7;
-        gateway.look(3 * MS);
+        gateway.processDueCalls(3 * MS);
         assertEquals(List.of(1L, 7L), host.sequences);
     }
 
@@ -224,9 +224,9 @@ class GatewayTest {
         host.leader = 2;
         call(1, keepAlive(), 5_000, 0);
         call(2, WRITE, 5_000, 0);
-        gateway.gone(1);
-        gateway.gone(2);
-        gateway.gone(3);
+        gateway.abandonCall(1);
+        gateway.abandonCall(2);
+        gateway.abandonCall(3);
         assertEquals(List.of("2<-1", "2<-2"), host.gone);
         look(0, 400);
         assertEquals(List.of("2<-1/2", "2<-2/2"), host.brought(), "nothing is brought again");
@@ -235,7 +235,7 @@ class GatewayTest {
     @Test
     void aCallWhoseClientDisconnectsBeforeThereIsALeaderIsNeverExecuted() {
         call(1, WRITE, 5_000, 0);
-        gateway.gone(1);
+        gateway.abandonCall(1);
         host.leader = 2;
         look(0, 400);
         assertEquals(List.of(), host.brought());
@@ -253,11 +253,11 @@ class GatewayTest {
     @Test
     void aCallThatIsReadAfterItsDeadlineIsNotExecuted() {
         host.leader = 2;
-        gateway.called(1, ClientCall.of(WRITE), 1_000, 0, 1_000 * MS);
+        gateway.acceptCall(1, ClientCall.of(WRITE), 1_000, 0, 1_000 * MS);
         assertEquals(ProblemCode.OVERLOADED, host.problem(1));
         assertEquals(List.of(), host.brought());
-        gateway.called(2, ClientCall.of(WRITE), 1_000, 0, 999 * MS);
-        gateway.look(1_000 * MS);
+        gateway.acceptCall(2, ClientCall.of(WRITE), 1_000, 0, 999 * MS);
+        gateway.processDueCalls(1_000 * MS);
         assertEquals(ProblemCode.NO_LEADER, host.problem(2), "its time is not longer for that");
     }
 
@@ -290,11 +290,11 @@ class GatewayTest {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
         call(2, WRITE, 5_000, 0);
-        gateway.answered(INCARNATION, 1, BY_TWO, refusal, id -> given.add("asked nobody else"));
+        gateway.onAnswer(INCARNATION, 1, BY_TWO, refusal, id -> given.add("asked nobody else"));
         host.leader = 3;
-        gateway.look(1 * MS);
-        gateway.answered(INCARNATION, 2, BY_TWO, refusal, id -> given.add("another may do it"));
-        gateway.answered(INCARNATION, 2, BY_TWO, DONE, id -> given.add("it was done"));
+        gateway.processDueCalls(1 * MS);
+        gateway.onAnswer(INCARNATION, 2, BY_TWO, refusal, id -> given.add("another may do it"));
+        gateway.onAnswer(INCARNATION, 2, BY_TWO, DONE, id -> given.add("it was done"));
         assertEquals(List.of("asked nobody else", "it was done"), given);
     }
 
@@ -304,11 +304,11 @@ class GatewayTest {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
         host.tooOld = new Problem(ProblemCode.REPLICA_TOO_OLD, "nothing was done");
-        gateway.look(1_000 * MS);
+        gateway.processDueCalls(1_000 * MS);
         call(2, WRITE, 5_000, 1_000);
 
-        gateway.answered(INCARNATION, 1, BY_TWO, DONE, answered::add);
-        gateway.answered(INCARNATION, 2, BY_TWO, DONE, answered::add);
+        gateway.onAnswer(INCARNATION, 1, BY_TWO, DONE, answered::add);
+        gateway.onAnswer(INCARNATION, 2, BY_TWO, DONE, answered::add);
         assertEquals(List.of(1L), answered, "only the call that was never sent is refused");
     }
 
@@ -338,9 +338,9 @@ class GatewayTest {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
         List<String> given = new ArrayList<>();
-        gateway.answered(INCARNATION - 1, 1, BY_TWO, DONE, id -> given.add("earlier process"));
-        gateway.answered(INCARNATION, 1, BY_TWO, DONE, id -> given.add("first"));
-        gateway.answered(INCARNATION, 1, BY_TWO, DONE, id -> given.add("second"));
+        gateway.onAnswer(INCARNATION - 1, 1, BY_TWO, DONE, id -> given.add("earlier process"));
+        gateway.onAnswer(INCARNATION, 1, BY_TWO, DONE, id -> given.add("first"));
+        gateway.onAnswer(INCARNATION, 1, BY_TWO, DONE, id -> given.add("second"));
         assertEquals(List.of("first"), given);
     }
 
@@ -436,7 +436,7 @@ class GatewayTest {
     @Test
     void aSmallHeapAllowsFewerOpenCalls() {
         host.leader = 2;
-        gateway.limit(1_000);
+        gateway.limitOpenCallBytes(1_000);
         Request write = new Request.Register(new Name("/ls/sim/services/a/1"), new Content(new byte[600]));
         call(1, write, 5_000, 0);
         call(2, write, 5_000, 0);
@@ -463,7 +463,7 @@ class GatewayTest {
 
     private void assertOnlyOneFitsIntoAThousandBytes(Request request) {
         host.leader = 2;
-        gateway.limit(1_000);
+        gateway.limitOpenCallBytes(1_000);
         call(1, request, 5_000, 0);
         assertTrue(host.responses.isEmpty());
         call(2, request, 5_000, 0);
@@ -478,11 +478,11 @@ class GatewayTest {
         host.leader = 2;
         Gateway shared = new Gateway(SELF, INCARNATION, 90, WINDOW_BYTES, host);
         for (int id = 1; id <= 100; id++) {
-            shared.called(id, by("b", READ), 5_000, 0, 0);
+            shared.acceptCall(id, by("b", READ), 5_000, 0, 0);
         }
         assertEquals(80, host.brought().size());
-        shared.called(101, by("a", READ), 5_000, 0, 0);
-        shared.called(102, by("b", WRITE), 5_000, 0, 0);
+        shared.acceptCall(101, by("a", READ), 5_000, 0, 0);
+        shared.acceptCall(102, by("b", WRITE), 5_000, 0, 0);
         assertEquals(82, host.brought().size());
     }
 
@@ -491,9 +491,9 @@ class GatewayTest {
         host.leader = 2;
         Gateway shared = new Gateway(SELF, INCARNATION, 16, WINDOW_BYTES, host);
         for (int id = 1; id <= 17; id++) {
-            shared.called(id, by("team-" + id, READ), 5_000, 0, 0);
+            shared.acceptCall(id, by("team-" + id, READ), 5_000, 0, 0);
         }
-        shared.called(18, by(ClientCall.operator("o"), READ), 5_000, 0, 0);
+        shared.acceptCall(18, by(ClientCall.operator("o"), READ), 5_000, 0, 0);
         assertEquals(Set.of(17L), host.responses.keySet());
     }
 
@@ -502,7 +502,7 @@ class GatewayTest {
         host.leader = 2;
         Gateway shared = new Gateway(SELF, INCARNATION, 8, WINDOW_BYTES, host);
         for (int id = 1; id <= 9; id++) {
-            shared.called(id, ClientCall.of(new Request.KeepAlive("s" + id, 1_000, 0)), 5_000, 0, 0);
+            shared.acceptCall(id, ClientCall.of(new Request.KeepAlive("s" + id, 1_000, 0)), 5_000, 0, 0);
         }
         assertEquals(List.of(1_000L, 0L), host.waitLeftMs.subList(7, 9));
         assertTrue(host.responses.isEmpty());
@@ -512,14 +512,14 @@ class GatewayTest {
     void largeWritesTakeTurnsAndSmallOnesPassThem() {
         host.leader = 2;
         Gateway shared = withFullWindow();
-        shared.called(5, by("a", large(WINDOW_BYTES / 2)), 5_000, 0, 0);
-        shared.called(6, by("b", WRITE), 5_000, 0, 0);
+        shared.acceptCall(5, by("a", large(WINDOW_BYTES / 2)), 5_000, 0, 0);
+        shared.acceptCall(6, by("b", WRITE), 5_000, 0, 0);
         assertEquals(List.of("2<-1/1", "2<-6/1"), host.brought());
 
         List<Long> answered = new ArrayList<>();
-        shared.answered(INCARNATION, 1, BY_TWO, DONE, answered::add);
-        shared.look(0);
-        shared.answered(INCARNATION, 7, BY_TWO, DONE, answered::add);
+        shared.onAnswer(INCARNATION, 1, BY_TWO, DONE, answered::add);
+        shared.processDueCalls(0);
+        shared.onAnswer(INCARNATION, 7, BY_TWO, DONE, answered::add);
         assertEquals(List.of(1L, 5L), answered);
     }
 
@@ -527,17 +527,17 @@ class GatewayTest {
     void aSmallWriteDoesNotPassALargeOneOfItsOwnLine() {
         host.leader = 2;
         Gateway shared = withFullWindow();
-        List.of(2L, 3L, 4L).forEach(shared::gone);
-        shared.called(5, ClientCall.of(large(WINDOW_BYTES / 2)), 7, 5_000, 0, 0);
-        shared.called(6, ClientCall.of(WRITE, "session"), 7, 5_000, 0, 0);
-        shared.called(7, ClientCall.of(WRITE), 8, 5_000, 0, 0);
+        List.of(2L, 3L, 4L).forEach(shared::abandonCall);
+        shared.acceptCall(5, ClientCall.of(large(WINDOW_BYTES / 2)), 7, 5_000, 0, 0);
+        shared.acceptCall(6, ClientCall.of(WRITE, "session"), 7, 5_000, 0, 0);
+        shared.acceptCall(7, ClientCall.of(WRITE), 8, 5_000, 0, 0);
         assertEquals(List.of("2<-1/1", "2<-7/1"), host.brought());
 
         List<Long> answered = new ArrayList<>();
-        shared.answered(INCARNATION, 1, BY_TWO, DONE, answered::add);
-        shared.look(0);
-        shared.called(10, ClientCall.of(WRITE), 7, 5_000, 0, 0);
-        List.of(8L, 9L, 10L).forEach(number -> shared.answered(INCARNATION, number, BY_TWO, DONE, answered::add));
+        shared.onAnswer(INCARNATION, 1, BY_TWO, DONE, answered::add);
+        shared.processDueCalls(0);
+        shared.acceptCall(10, ClientCall.of(WRITE), 7, 5_000, 0, 0);
+        List.of(8L, 9L, 10L).forEach(number -> shared.onAnswer(INCARNATION, number, BY_TWO, DONE, answered::add));
         assertEquals(List.of(1L, 5L, 6L, 10L), answered);
     }
 
@@ -546,8 +546,8 @@ class GatewayTest {
         host.leader = 2;
         Gateway shared = withFullWindow();
         host.leader = 3;
-        shared.look(MS);
-        shared.look(5_000 * MS);
+        shared.processDueCalls(MS);
+        shared.processDueCalls(5_000 * MS);
         assertEquals(ProblemCode.OVERLOADED, host.problem(2));
         assertTrue(host.brought().stream().allMatch(sent -> sent.endsWith("<-1/1")));
     }
@@ -556,11 +556,11 @@ class GatewayTest {
     void aWriteThatWaitsForACacheOrIsGivenUpLeavesTheWindow() {
         host.leader = 2;
         Gateway shared = withFullWindow();
-        shared.delayed(INCARNATION, 1, 2, "reader");
-        shared.look(0);
-        shared.gone(3);
-        shared.gone(2);
-        shared.look(0);
+        shared.onCallDelayed(INCARNATION, 1, 2, "reader");
+        shared.processDueCalls(0);
+        shared.abandonCall(3);
+        shared.abandonCall(2);
+        shared.processDueCalls(0);
         assertEquals(List.of("2<-1/1", "2<-2/1", "2<-4/1"), host.brought());
     }
 
@@ -568,7 +568,7 @@ class GatewayTest {
     private Gateway withFullWindow() {
         Gateway shared = new Gateway(SELF, INCARNATION, 100, WINDOW_BYTES, host);
         for (int id = 1; id <= 4; id++) {
-            shared.called(id, by("b", large(WINDOW_BYTES)), id == 1 ? 60_000 : 5_000, 0, 0);
+            shared.acceptCall(id, by("b", large(WINDOW_BYTES)), id == 1 ? 60_000 : 5_000, 0, 0);
         }
         return shared;
     }
@@ -587,16 +587,16 @@ class GatewayTest {
     }
 
     private void call(long callId, Request request, long timeoutMs, long nowMs) {
-        gateway.called(callId, ClientCall.of(request), timeoutMs, nowMs * MS, nowMs * MS);
+        gateway.acceptCall(callId, ClientCall.of(request), timeoutMs, nowMs * MS, nowMs * MS);
     }
 
     private void answer(long callId) {
-        gateway.answered(INCARNATION, callId, BY_TWO, DONE, id -> {});
+        gateway.onAnswer(INCARNATION, callId, BY_TWO, DONE, id -> {});
     }
 
     private void look(long fromMs, long throughMs) {
         for (long ms = fromMs; ms <= throughMs; ms++) {
-            gateway.look(ms * MS);
+            gateway.processDueCalls(ms * MS);
         }
     }
 

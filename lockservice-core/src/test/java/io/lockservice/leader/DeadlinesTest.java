@@ -37,7 +37,7 @@ final class DeadlinesTest {
             assertEquals(due, deadlines.takeDue(now, limit));
             due.forEach(expected::remove);
             assertEquals(expected.get(key), deadlines.dueNanos(key));
-            assertTrue(expected.values().stream().allMatch(each -> deadlines.restNanos(now) <= each - now));
+            assertTrue(expected.values().stream().allMatch(each -> deadlines.nanosUntilDue(now) <= each - now));
         }
     }
 }

@@ -140,7 +140,7 @@ class KeepAlivesTest {
         }
         release(300);
         assertEquals(LeadingAlone.CALLS_IN_A_STEP, host.answers.size());
-        assertEquals(0, keepAlives.restNanos(300 * MS));
+        assertEquals(0, keepAlives.nanosUntilDue(300 * MS));
         release(310);
         assertEquals(LeadingAlone.CALLS_IN_A_STEP + 1, host.answers.size());
     }

@@ -78,7 +78,7 @@ class BatchingTest {
     @CsvSource({"200000, 600000", "1000000, 3000000", "8000000, 3000000"})
     void itWaitsThreeTimesAsLongAsTheLastSlotTookButNotLongerThanTheSetting(long slotNanos, long waitNanos) {
         chooseSlot(1, 2, slotNanos);
-        assertEquals(waitNanos, leader.paxos.leadership().gatheringNanos(cell.nowNanos));
+        assertEquals(waitNanos, leader.paxos.leadership().nanosUntilBatchDue(cell.nowNanos));
         flushAfter(waitNanos - 1);
         assertEquals(List.of(1), commandsOfSlots());
         flushAfter(1);

@@ -189,7 +189,7 @@ class ElectionTest {
         acceptor.rejectBelow(learned);
         acceptor.recovered(10_000, 0);
         assertTrue(acceptor.heartbeat(3, new PaxosMessage.Heartbeat(learned, 1, 0, 0, 0), 0));
-        assertEquals(10_000 * MS, acceptor.leaseRestNanos(0));
+        assertEquals(10_000 * MS, acceptor.leaseRemainingNanos(0));
     }
 
     @Test

@@ -149,15 +149,15 @@ record ReplicaParts(
                 state,
                 cause -> failed(cause, bus.vertx(), directory, audit, onFailure));
         ScheduledBackups backups = new ScheduledBackups(config, member.id(), driver);
-        driver.alsoWarnOf(backups::warning);
+        driver.setExtraWarningSource(backups::warning);
         DiskWatch watch = new DiskWatch(
                 "replica " + member.id(),
                 new DiskLimits(
                         config.settings().get(DISK_LOW_BYTES), config.settings().getInt(DISK_RESERVE_BYTES)),
                 new ReplicaDisk(directory.path(), journal, checkpoints, past),
                 onLoop,
-                driver::diskRoom,
-                driver::spareRoom);
+                driver::onDiskSpaceChanged,
+                driver::onSpareDiskRoomChanged);
         @Nullable ReplicaTls tls = bus.tls();
         Sources sources = new Sources(
                 driver::status,
@@ -170,7 +170,7 @@ record ReplicaParts(
                 () -> tls == null ? null : tls.end(),
                 InstantSource.system());
         ReplicaMetrics metrics = new ReplicaMetrics(config.cell(), member.id(), directory.path(), sources);
-        writer.measure(metrics::appended);
+        writer.setAppendDurationListener(metrics::appended);
         writer.start(driver::durable, driver::fail);
         forgetEarlier(leases, bus.vertx());
         bus.vertx().setPeriodic(AUDIT_SWEEP_MS, tick -> {

@@ -22,13 +22,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that programs read and replace atomically: the content of a file, at most 256 KiB. A read always returns the latest
- * value. If two programs replace the same value with {@link #compareAndSet}, only one succeeds.
+ * A value that programs read and replace atomically: the content of a file, at most 256 KiB. A read always returns the latest value. If two
+ * programs replace the same value with {@link #compareAndSet}, only one succeeds.
  *
- * <p>A write takes effect at most once. If its outcome is unknown, the client retries it with the same idempotency key until
- * the outcome is known or the settling time is over; then the future fails with
- * {@link io.lockservice.client.OutcomeUnknownException}. Thread-safe. Futures complete as {@link LockServiceClient} describes
- * and fail with a {@link LockServiceException}.
+ * <p>A write takes effect at most once. If its outcome is unknown, the client retries it with the same idempotency key until the outcome is
+ * known or the {@linkplain #settlingWithin settling time} is over; then the future fails with
+ * {@link io.lockservice.client.OutcomeUnknownException}. Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with
+ * a {@link LockServiceException}.
  */
 public final class AtomicRegister {
     private static final long FIRST_PAUSE_MS = 10;
@@ -93,7 +93,7 @@ public final class AtomicRegister {
     /** Returns the current value, or empty if the file does not exist. */
     public Future<Optional<Value>> get() {
         return RecipeNodes.read(client, name)
-                .map(found -> found.map(node -> value(Buffer.buffer(node.bytes()), node.stat())));
+                .map(found -> found.map(node -> toValue(Buffer.buffer(node.bytes()), node.stat())));
     }
 
     /** Replaces the value unconditionally, and returns the new one. */
@@ -165,11 +165,11 @@ public final class AtomicRegister {
                         "lock-lost", fencingLock.name() + " is not held, so nothing was written"));
             }
             return RetriedWrite.write(client, condition.apply(fenced), settlingTime)
-                    .map(stat -> value(content, stat));
+                    .map(stat -> toValue(content, stat));
         });
     }
 
-    private static Value value(Buffer content, Stat stat) {
+    private static Value toValue(Buffer content, Stat stat) {
         return new Value(content, stat.instance(), stat.contentGeneration());
     }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class DistributedBarrier {
-    private static final long NOT_SEEN = -1;
+    private static final long NO_INSTANCE = -1;
 
     private final LockServiceClient client;
     private final String name;
@@ -39,8 +39,8 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Closes the barrier until {@link #remove} is called. A barrier that {@link #setFor} has closed then no longer opens with the end of a
-     * session.
+     * Closes the barrier until {@link #remove} is called. If {@link #setFor} has already closed it, it now stays closed after that session
+     * has ended.
      *
      * @return true if it was open before. Fails with {@code barrier-owned} if its node is an ephemeral file of one session
      */
@@ -64,7 +64,7 @@ public final class DistributedBarrier {
                         found -> {
                             if (found.stat().owner() != null
                                     && !session.id().equals(found.stat().owner())) {
-                                throw ownedException();
+                                throw barrierOwnedException();
                             }
                         },
                         RetriedWrite.DEFAULT))
@@ -105,7 +105,8 @@ public final class DistributedBarrier {
     }
 
     private Future<Boolean> closePermanently() {
-        return write(NodeApi.writeFile(name, new byte[0], true, false).ifAbsent())
+        return writeConditionally(
+                        NodeApi.writeFile(name, new byte[0], true, false).ifAbsent())
                 .compose(created -> created.isPresent()
                         ? Future.succeededFuture(true)
                         : makePermanent().compose(lasts -> lasts ? Future.succeededFuture(false) : closePermanently()));
@@ -124,12 +125,13 @@ public final class DistributedBarrier {
                         return Future.succeededFuture(true);
                     }
                     if (stat.owner() != null) {
-                        return Future.failedFuture(ownedException());
+                        return Future.failedFuture(barrierOwnedException());
                     }
                     byte[] content = found.bytes().length == 0 ? "set".getBytes(StandardCharsets.UTF_8) : found.bytes();
-                    return write(NodeApi.writeFile(name, content, false, false).ifVersion(stat))
+                    return writeConditionally(NodeApi.writeFile(name, content, false, false)
+                                    .ifVersion(stat))
                             .compose(written -> written.filter(Stat::ephemeral).isPresent()
-                                    ? Future.failedFuture(ownedException())
+                                    ? Future.failedFuture(barrierOwnedException())
                                     : Future.succeededFuture(written.isPresent()));
                 })
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, false));
@@ -139,13 +141,13 @@ public final class DistributedBarrier {
      * Sends a conditional write; the result is empty if the condition does not hold. Retries until the outcome is known, because a delayed
      * duplicate of the request could close a barrier that was opened in the meantime.
      */
-    private Future<Optional<Stat>> write(ApiCall<Stat> conditional) {
+    private Future<Optional<Stat>> writeConditionally(ApiCall<Stat> conditional) {
         return RetriedWrite.write(client, conditional, RetriedWrite.DEFAULT)
                 .map(Optional::of)
                 .recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, Optional.empty()));
     }
 
-    private LockServiceException ownedException() {
+    private LockServiceException barrierOwnedException() {
         return new LockServiceException(
                 "barrier-owned",
                 "the barrier " + name + " opens when the session that closed it ends, and that cannot be changed;"
@@ -157,13 +159,14 @@ public final class DistributedBarrier {
      * barrier was open in between.
      */
     private final class OpenCondition implements Waiting.Condition<Void> {
-        private long instance = NOT_SEEN;
+        private long instance = NO_INSTANCE;
 
         @Override
         public Future<Boolean> isMet() {
             return RecipeNodes.read(client, name).map(found -> {
-                long currentInstance = found.map(node -> node.stat().instance()).orElse(NOT_SEEN);
-                boolean isOpen = currentInstance == NOT_SEEN || (instance != NOT_SEEN && currentInstance != instance);
+                long currentInstance = found.map(node -> node.stat().instance()).orElse(NO_INSTANCE);
+                boolean isOpen =
+                        currentInstance == NO_INSTANCE || (instance != NO_INSTANCE && currentInstance != instance);
                 instance = currentInstance;
                 return isOpen;
             });

@@ -29,9 +29,10 @@ public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;
 
     /**
-     * The delay before a session starts to watch a round that it has left. A failed watch starts again, so without a delay it could spin.
+     * The delay before {@link #endRoundOrWatchIt} starts to watch for the end of a round. A failed watch starts again, so without a delay
+     * it could spin.
      */
-    private static final long WATCH_AFTER_MS = 1_000;
+    private static final long ROUND_WATCH_DELAY_MS = 1_000;
 
     private final Session session;
     private final BarrierNodes nodes;
@@ -83,30 +84,32 @@ public final class DistributedDoubleBarrier {
     }
 
     /** Leaves the round and waits until all its members have left or died. */
-    Waiting<Void> left(HeldLock memberLock, long round) {
+    Waiting<Void> leaveRound(HeldLock memberLock, long round) {
         return Waiting.in(session, name, "leaving " + name, new LeaveCondition(memberLock.releaseAtLast(), round));
     }
 
     /**
-     * Ends the round if all members have gone, after this member has stopped waiting. Until a round ends, its members' sessions hold the
-     * lock of its file.
+     * Cleans up after this member has given up its wait: ends the round once all members have left or died. Otherwise this session could
+     * keep holding the lock of the round's file.
      */
     private Future<Void> endAbandonedRound() {
         return session.client()
                 .retries()
-                .giveBack("the round of " + name, () -> nodes.state().compose(this::endNowOrLater))
+                .giveBack("the round of " + name, () -> nodes.state().compose(this::endRoundOrWatchIt))
                 .unlessRefused();
     }
 
     /**
-     * Ends the round if all members have left. Otherwise watches the round, if this session holds the lock of its file: the other members
-     * may die instead of leaving, and then nobody else would end it.
+     * Ends the round if all members have left. If some remain and this session holds the lock of the round's file, waits for them in the
+     * background. They may die instead of leaving, and then nobody else would end the round.
      */
-    private Future<Boolean> endNowOrLater(BarrierNodes.State state) {
+    private Future<Boolean> endRoundOrWatchIt(BarrierNodes.State state) {
         BarrierNodes.Round round = state.round();
         if (round != null && !state.members().isEmpty() && state.keepers().contains(session.id())) {
             LeaveCondition rest = new LeaveCondition(Future.succeededFuture(), round.instance());
-            session.client().loop().after(WATCH_AFTER_MS, () -> Waiting.in(session, name, "ending " + name, rest));
+            session.client()
+                    .loop()
+                    .after(ROUND_WATCH_DELAY_MS, () -> Waiting.in(session, name, "ending " + name, rest));
         }
         return nodes.endIfLeft(state);
     }
@@ -115,8 +118,8 @@ public final class DistributedDoubleBarrier {
         private final String id = RecipeNodes.uniqueName(session.client());
         private @Nullable Future<HeldLock> memberLock;
 
-        /** The instance of the last round whose file this member has locked, to keep the file from being deleted. */
-        private long keptRound;
+        /** The instance number of the round file that this member has locked last. The lock keeps the file from being deleted. */
+        private long lockedRoundInstance;
 
         private @Nullable Pass pass;
 
@@ -147,7 +150,7 @@ public final class DistributedDoubleBarrier {
                 BarrierNodes.Round round = state.round();
                 if (round != null && round.ids().contains(id)) {
                     checkMemberCount(round.ids().size());
-                    return start(ownLock, state, round);
+                    return confirmRound(ownLock, state, round);
                 }
                 state.present().stream()
                         .filter(each -> !each.isOfRelease())
@@ -182,14 +185,14 @@ public final class DistributedDoubleBarrier {
          * Locks the round's file, and lets this member proceed once all members have done so. Otherwise the file could be deleted with the
          * sessions of the faster members, before the others have seen it.
          */
-        private Future<Boolean> start(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
-            if (!round.isPermanent() && keptRound != round.instance()) {
+        private Future<Boolean> confirmRound(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
+            if (!round.isPermanent() && lockedRoundInstance != round.instance()) {
                 BarrierNodes.Entrant self = state.present().stream()
                         .filter(each -> each.id().equals(id))
                         .findFirst()
                         .orElseThrow();
                 return nodes.keep(round, self).compose(ignored -> {
-                    keptRound = round.instance();
+                    lockedRoundInstance = round.instance();
                     return checkRound(ownLock);
                 });
             }

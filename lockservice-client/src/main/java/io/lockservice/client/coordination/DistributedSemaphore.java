@@ -92,7 +92,7 @@ public final class DistributedSemaphore {
 
     /** Same as {@link #acquireAsync}, but the request can be cancelled. */
     public PermitRequest request(PermitOptions options) {
-        return new PermitRequest(session, name(), options).start(this::withRealName);
+        return new PermitRequest(session, name(), options).start(this::nodesWithRealCellName);
     }
 
     /** Returns the current holders of permits. */
@@ -118,7 +118,7 @@ public final class DistributedSemaphore {
     /**
      * Returns the semaphore's nodes with the cell's real name instead of {@code local}, because the cell lists locks by their real names.
      */
-    private SemaphoreNodes withRealName() {
+    private SemaphoreNodes nodesWithRealCellName() {
         try {
             SemaphoreNodes real =
                     new SemaphoreNodes(Name.parse(name(), session.cell()).path(), permits());

@@ -18,13 +18,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of programs that can see which of them are alive. Every member is an ephemeral file in one directory, so a member
- * whose program dies disappears at the latest one second after its lease ends.
+ * A group of programs that can see which of them are alive. Every member is an ephemeral file in one directory, so a member whose program
+ * dies disappears at the latest one second after its lease ends.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  *
  * <p>If another program has a handle on the file of a member, a watch needs up to 80 s to notice that the member's session has ended.
- * Of the directories that members created, only a top-level parent such as {@code /ls/local/app} stays when it is empty.
+ *
+ * <p>The cell deletes the directories that members have created once they are empty, except a top-level one such as {@code /ls/local/app}.
  */
 public final class GroupMembership {
     private final LockServiceClient client;
@@ -58,7 +59,7 @@ public final class GroupMembership {
                 .loop()
                 .call(() -> GroupDirectories.createIn(
                                 session, directory, () -> RetriedWrite.write(session, creation, Operation.REPEATABLE))
-                        .map(made -> new Membership(session, memberFile(id), made.instance()).watched())
+                        .map(made -> new Membership(session, memberFile(id), made.instance()).startWatchingSession())
                         .recover(failure -> Future.failedFuture(
                                 Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)
                                         ? memberExistsException(id)
@@ -79,7 +80,7 @@ public final class GroupMembership {
     public Future<List<Member>> members() {
         return RecipeNodes.children(client, directory).compose(nodes -> {
             List<Future<Optional<Member>>> reads =
-                    nodes.stream().map(node -> member(RecipeNodes.id(node))).toList();
+                    nodes.stream().map(node -> readMember(RecipeNodes.id(node))).toList();
             return Future.all(reads).map(ignored -> {
                 List<Member> members = new ArrayList<>();
                 reads.forEach(read -> read.result().ifPresent(members::add));
@@ -102,11 +103,11 @@ public final class GroupMembership {
     }
 
     /** The current member with this id, or empty if there is none. */
-    Future<Optional<Member>> member(String id) {
-        return read(id).map(found -> found.map(GroupMembership::memberOf));
+    Future<Optional<Member>> readMember(String id) {
+        return readMemberNode(id).map(found -> found.map(GroupMembership::memberOf));
     }
 
-    Future<Optional<NodeApi.Node>> read(String id) {
+    Future<Optional<NodeApi.Node>> readMemberNode(String id) {
         return RecipeNodes.read(client, memberFile(id))
                 .map(found -> found.filter(node -> node.stat().owner() != null));
     }

@@ -28,8 +28,8 @@ public final class MemberWatch implements AutoCloseable {
     static final long POLL_MS = 20_000;
 
     /**
-     * The watch lists all members again after the duration of this many polls. Only a list shows that a member has left if an open handle
-     * keeps its file beyond its session, because there is no event then.
+     * The interval between full listings of the members, as a multiple of the poll duration. Listings are needed because one case has no
+     * event: a member's session ends, but another session's handle keeps the member's file.
      */
     private static final int POLLS_BETWEEN_LISTS = 3;
 
@@ -44,9 +44,9 @@ public final class MemberWatch implements AutoCloseable {
     private final Backoff backoff;
     private final Map<String, NodeApi.Node> reportedMembers = new LinkedHashMap<>();
     private final Set<String> idsToCheck = new LinkedHashSet<>();
-    private final Supplier<Future<Void>> closer = this::shutdown;
+    private final Supplier<Future<Void>> clientCloseHook = this::shutdown;
     private final long pollMs;
-    private long listedNanos;
+    private long lastListingNanos;
     private boolean needsFullList;
     private boolean closed;
     private int failures;
@@ -63,21 +63,24 @@ public final class MemberWatch implements AutoCloseable {
 
     MemberWatch start() {
         client.checkOpen();
-        client.addCloser(closer);
+        client.addCloser(clientCloseHook);
         loop.execute(this::poll);
         return this;
     }
 
     /** Stops the reports. Completes when no further call of the listener will start. */
     public Future<Void> shutdown() {
-        client.removeCloser(closer);
+        client.removeCloser(clientCloseHook);
         return loop.call(() -> {
             closed = true;
             return Future.succeededFuture();
         });
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop, it starts the shutdown and returns at
+     * once.
+     */
     @Override
     public void close() {
         client.closing().close("the watch of " + group.directory(), this::shutdown);
@@ -91,14 +94,14 @@ public final class MemberWatch implements AutoCloseable {
         changes.next(isBehind ? 0 : pollMs)
                 .compose(batch -> {
                     needsFullList |= !batch.complete()
-                            || loop.elapsedNanos() - listedNanos
+                            || loop.elapsedNanos() - lastListingNanos
                                     >= TimeUnit.MILLISECONDS.toNanos(POLLS_BETWEEN_LISTS * pollMs);
                     batch.names().forEach(name -> idsToCheck.add(name.substring(name.lastIndexOf('/') + 1)));
                     return listIfNeeded();
                 })
                 .compose(ignored -> {
                     Promise<Void> compared = Promise.promise();
-                    compareNext(compared);
+                    checkNextMember(compared);
                     return compared.future();
                 })
                 .onComplete((done, failure) -> loop.execute(() -> {
@@ -118,7 +121,7 @@ public final class MemberWatch implements AutoCloseable {
                 }));
     }
 
-    /** If any member may have changed, finds those that are gone, new or different from what was reported. */
+    /** If {@link #needsFullList} is set, lists all members, and adds those that are gone, new or changed to {@link #idsToCheck}. */
     private Future<Void> listIfNeeded() {
         if (!needsFullList) {
             return Future.succeededFuture();
@@ -136,7 +139,7 @@ public final class MemberWatch implements AutoCloseable {
                         }
                     });
                     needsFullList = false;
-                    listedNanos = loop.elapsedNanos();
+                    lastListingNanos = loop.elapsedNanos();
                 })
                 .mapEmpty();
     }
@@ -159,25 +162,25 @@ public final class MemberWatch implements AutoCloseable {
      * Compares the pending members one after the other. After a failure the rest stay pending for the next poll. Uses a single
      * promise, since a chain of nested futures would overflow the stack in a large group.
      */
-    private void compareNext(Promise<Void> compared) {
+    private void checkNextMember(Promise<Void> compared) {
         if (closed || idsToCheck.isEmpty()) {
             compared.complete();
             return;
         }
         String id = idsToCheck.iterator().next();
-        group.read(id)
+        group.readMemberNode(id)
                 .onComplete((found, failure) -> loop.execute(() -> {
                     if (failure != null) {
                         compared.fail(failure);
                     } else {
                         idsToCheck.remove(id);
-                        compare(id, found.orElse(null));
-                        compareNext(compared);
+                        reportMemberChange(id, found.orElse(null));
+                        checkNextMember(compared);
                     }
                 }));
     }
 
-    private void compare(String id, NodeApi.@Nullable Node current) {
+    private void reportMemberChange(String id, NodeApi.@Nullable Node current) {
         NodeApi.Node before = reportedMembers.get(id);
         boolean isSame = before != null && current != null && isSame(before.stat(), current.stat());
         if (before != null && !isSame) {

@@ -40,7 +40,7 @@ public final class Membership {
         this.loss = new Loss(session.client().loop());
     }
 
-    Membership watched() {
+    Membership startWatchingSession() {
         session.addOwnListener(watcher);
         return this;
     }
@@ -86,17 +86,17 @@ public final class Membership {
             if (ended) {
                 return Future.failedFuture(lostException());
             }
-            return write(data);
+            return writeOwnFile(data);
         });
     }
 
     /**
      * Writes only this member's own file: never creates it again after it was deleted, and never changes a later member's file.
      */
-    private Future<Void> write(Buffer data) {
+    private Future<Void> writeOwnFile(Buffer data) {
         return RecipeNodes.read(session.client(), name).compose(found -> {
             if (found.isEmpty() || found.get().stat().instance() != instance) {
-                lose(lostException());
+                markLost(lostException());
                 return Future.failedFuture(lostException());
             }
             ApiCall<Stat> write = NodeApi.writeFile(name, data.getBytes(), false, false)
@@ -104,7 +104,7 @@ public final class Membership {
             return RetriedWrite.write(session, write, Operation.REPEATABLE)
                     .<Void>mapEmpty()
                     .recover(failure -> Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)
-                            ? write(data)
+                            ? writeOwnFile(data)
                             : Future.failedFuture(failure));
         });
     }
@@ -143,7 +143,7 @@ public final class Membership {
         return new LockServiceException("membership-lost", name + " was deleted, by this program or someone else");
     }
 
-    private void lose(LockServiceException reason) {
+    private void markLost(LockServiceException reason) {
         if (ended) {
             return;
         }
@@ -156,7 +156,7 @@ public final class Membership {
     private final class Watcher implements SessionListener {
         @Override
         public void expired(Session over, SessionExpiredException reason) {
-            lose(reason);
+            markLost(reason);
         }
 
         /** Checks at each renewal that the member's file still exists, because an operator may have deleted it. */
@@ -165,7 +165,7 @@ public final class Membership {
             RecipeNodes.read(session.client(), name)
                     .onSuccess(found -> session.client().loop().execute(() -> {
                         if (found.isEmpty() || found.get().stat().instance() != instance) {
-                            lose(lostException());
+                            markLost(lostException());
                         }
                     }))
                     .onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "not checked", failure));

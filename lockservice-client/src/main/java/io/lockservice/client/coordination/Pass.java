@@ -45,7 +45,7 @@ public final class Pass {
      */
     public synchronized Waiting<Void> leaveAsync() {
         if (leaveWait == null) {
-            leaveWait = barrier.left(memberLock, round);
+            leaveWait = barrier.leaveRound(memberLock, round);
         }
         return leaveWait;
     }

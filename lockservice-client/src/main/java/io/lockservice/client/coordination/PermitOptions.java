@@ -44,7 +44,7 @@ public record PermitOptions(@Nullable Duration waitTime, String note, long lockD
         return new PermitOptions(waitTime, note, value);
     }
 
-    LockOptions slot() {
+    LockOptions toLockOptions() {
         return LockOptions.exclusive()
                 .withNote(note)
                 .withLockDelayMs(lockDelayMs)

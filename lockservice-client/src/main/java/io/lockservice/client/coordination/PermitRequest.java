@@ -32,11 +32,12 @@ public final class PermitRequest extends PendingLock {
     private static final long ANSWER_GRACE_MS = 500;
 
     /**
-     * How long a {@code tryAcquire} lets the waiting requests take the free permits before it fails. The waiters may leave a permit over.
+     * How long a {@code tryAcquire} keeps trying if permits are free, but earlier requests are waiting for them. A permit may be left over
+     * once those requests are served.
      */
-    private static final long WAITERS_FIRST_MS = 2_000;
+    private static final long MAX_TRY_BEHIND_WAITERS_MS = 2_000;
 
-    private static final long DELAYED_POLL_MS = 500;
+    private static final long SHORT_POLL_MS = 500;
     private static final long POLL_MS = 20_000;
 
     private final Session session;
@@ -44,8 +45,11 @@ public final class PermitRequest extends PendingLock {
     private final PermitOptions options;
     private final Promise<Void> cleanedUp = Promise.promise();
 
-    /** The locks that the request holds or asks for, except a permit that it has delivered. */
-    private final List<LockRequest> locks = new ArrayList<>();
+    /**
+     * This request's lock requests, which are cancelled or released when it ends. A permit is removed from the list when the caller gets
+     * it.
+     */
+    private final List<LockRequest> lockRequests = new ArrayList<>();
 
     private @Nullable SemaphoreUse semaphoreUse;
     private @Nullable Waiting<Void> freeSlotWait;
@@ -78,7 +82,7 @@ public final class PermitRequest extends PendingLock {
         begin(() -> {
             semaphoreUse = SemaphoreUse.enter(session, nodes.get());
             Duration wait = options.waitTime();
-            if (wait != null && !isTry()) {
+            if (wait != null && !hasZeroWait()) {
                 deadline = loop.after(wait.toMillis(), this::onWaitTimeout);
             }
             PermitRounds.add(this);
@@ -86,17 +90,17 @@ public final class PermitRequest extends PendingLock {
         return this;
     }
 
-    SemaphoreUse use() {
+    SemaphoreUse semaphoreUse() {
         return Objects.requireNonNull(semaphoreUse, "the request has begun");
     }
 
-    /** Whether the request is neither over nor in the queue. */
-    boolean isNew() {
-        return !isOver && !use().queued().contains(this);
+    /** Whether this request has not ended, and has not joined the semaphore's queue yet. */
+    boolean isNotYetQueued() {
+        return !isOver && !semaphoreUse().queued().contains(this);
     }
 
-    /** Whether the request does not wait for others. */
-    boolean isTry() {
+    /** Whether the wait time is zero, as in {@code tryAcquire}. */
+    boolean hasZeroWait() {
         return options.waitTime() != null && options.waitTime().isZero();
     }
 
@@ -104,24 +108,24 @@ public final class PermitRequest extends PendingLock {
      * Tries to take the permit whose lock is the node {@code slot}. The result is true if the request has ended, and false if another
      * request was faster.
      */
-    Future<Boolean> take(String slot) {
-        if (isOver || !use().claim(slot)) {
+    Future<Boolean> tryTakeSlot(String slot) {
+        if (isOver || !semaphoreUse().claim(slot)) {
             return Future.succeededFuture(isOver);
         }
-        LockRequest slotRequest = request(slot, options.slot().waitAtMost(Duration.ZERO));
+        LockRequest slotRequest = requestLock(slot, options.toLockOptions().waitAtMost(Duration.ZERO));
         return slotRequest.held().transform(result -> {
             if (result.succeeded() && !isOver) {
-                locks.remove(slotRequest);
-                deliver(result.result());
+                lockRequests.remove(slotRequest);
+                deliverPermit(result.result());
                 return Future.succeededFuture(true);
             }
-            use().unclaim(slot);
+            semaphoreUse().unclaim(slot);
             if (isOver) {
                 return Future.succeededFuture(true);
             }
             if (result.cause() instanceof LockHeldException
                     || Problems.isCode(result.cause(), ProblemCode.LOCK_DELAYED)) {
-                locks.remove(slotRequest);
+                lockRequests.remove(slotRequest);
                 return Future.succeededFuture(false);
             }
             return Future.failedFuture(result.cause());
@@ -129,60 +133,62 @@ public final class PermitRequest extends PendingLock {
     }
 
     /**
-     * Called when every permit is held or is due to a waiting request; {@code free} counts the latter. Joins the queue, unless this request
-     * does not wait. Such a request fails if no permit is free, or after {@link #WAITERS_FIRST_MS}.
+     * Called when no permit is available to this request. A request with a wait time joins the queue. A {@code tryAcquire} fails: at once
+     * if {@code free} is 0, and otherwise once it has tried for {@link #MAX_TRY_BEHIND_WAITERS_MS}.
+     *
+     * @param free the number of permits that nobody holds, but that earlier requests are waiting for
      */
     void onNoSparePermit(List<Reply.Holder> holders, int free) {
         if (isOver) {
             return;
         }
-        if (!isTry()) {
+        if (!hasZeroWait()) {
             joinQueue();
             return;
         }
         if (behindWaitersSinceNanos == null) {
             behindWaitersSinceNanos = loop.nanoTime();
         }
-        if (free == 0 || msSince(behindWaitersSinceNanos) >= WAITERS_FIRST_MS) {
-            fail(refusal(holders));
+        if (free == 0 || msSince(behindWaitersSinceNanos) >= MAX_TRY_BEHIND_WAITERS_MS) {
+            fail(noPermitException(holders));
         }
     }
 
     private void joinQueue() {
-        SemaphoreNodes nodes = use().nodes();
+        SemaphoreNodes nodes = semaphoreUse().nodes();
         LockOptions queueOptions =
                 LockOptions.exclusive().withNote(options.note()).withOwnActor();
-        use().queued().add(this);
-        if (use().queued().size() > 1) {
-            request(nodes.newTicket(session.client()), queueOptions).held().onFailure(this::fail);
+        semaphoreUse().queued().add(this);
+        if (semaphoreUse().queued().size() > 1) {
+            requestLock(nodes.newTicket(session.client()), queueOptions).held().onFailure(this::fail);
         }
         if (!isOver) {
-            request(nodes.queue(), queueOptions).held().onComplete(head -> awaitSlot(), this::fail);
+            requestLock(nodes.queue(), queueOptions).held().onComplete(head -> awaitSlot(), this::fail);
         }
     }
 
     private void awaitSlot() {
         if (!isOver) {
-            Waiting<Void> waiting =
-                    Waiting.in(session, use().nodes().slots(), "the wait for a permit of " + name, new FreeSlot());
+            Waiting<Void> waiting = Waiting.in(
+                    session, semaphoreUse().nodes().slots(), "the wait for a permit of " + name, new FreeSlot());
             freeSlotWait = waiting;
             waiting.future().onFailure(this::fail);
         }
     }
 
-    private LockRequest request(String node, LockOptions lockOptions) {
+    private LockRequest requestLock(String node, LockOptions lockOptions) {
         LockRequest request = DistributedLock.of(session).request(node, lockOptions);
-        locks.add(request);
+        lockRequests.add(request);
         return request;
     }
 
     private void onWaitTimeout() {
-        Future<List<Reply.Holder>> holders = use().holders();
+        Future<List<Reply.Holder>> holders = semaphoreUse().holders();
         // Ask for the holders only briefly, because the caller's wait is over even if the cell does not respond.
         loop.within(ANSWER_GRACE_MS, holders)
                 .onComplete(ignored -> fail(
                         holders.succeeded()
-                                ? refusal(holders.result())
+                                ? noPermitException(holders.result())
                                 : new LockHeldException(
                                         "the cell did not answer in time whether a permit of " + name + " is free"
                                                 + session.client().retries().becauseOfIdentity(),
@@ -190,8 +196,8 @@ public final class PermitRequest extends PendingLock {
                                         0)));
     }
 
-    private LockHeldException refusal(List<Reply.Holder> holders) {
-        int permits = use().nodes().permits();
+    private LockHeldException noPermitException(List<Reply.Holder> holders) {
+        int permits = semaphoreUse().nodes().permits();
         return new LockHeldException(
                 holders.size() + " of the " + permits + " permits of " + name + " were taken after "
                         + waitedMs() + " ms"
@@ -206,10 +212,12 @@ public final class PermitRequest extends PendingLock {
         return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - nanos);
     }
 
-    /** Hands the permit to the caller. The session's use of the semaphore now lasts until the permit is released or lost. */
-    private void deliver(HeldLock permit) {
-        SemaphoreUse currentUse = use();
-        end().onComplete(cleanedUp);
+    /**
+     * Completes this request with the permit. The permit stays counted in the session's {@link SemaphoreUse} until it is released or lost.
+     */
+    private void deliverPermit(HeldLock permit) {
+        SemaphoreUse currentUse = semaphoreUse();
+        endAndReleaseLocks().onComplete(cleanedUp);
         permit.atEnd(() -> {
             currentUse.unclaim(permit.name());
             currentUse.leave();
@@ -221,51 +229,59 @@ public final class PermitRequest extends PendingLock {
         if (semaphoreUse == null) {
             promise.tryFail(cause);
         } else if (!isOver) {
-            Future.join(end(), use().leave()).<Void>mapEmpty().onComplete(cleanedUp);
+            Future.join(endAndReleaseLocks(), semaphoreUse().leave())
+                    .<Void>mapEmpty()
+                    .onComplete(cleanedUp);
             promise.fail(cause);
         }
     }
 
-    /** Releases what the request has in the cell: its queue entry, its ticket, or a permit that comes too late. */
-    private Future<Void> end() {
+    /**
+     * Ends this request, and cancels or releases all its {@link #lockRequests}. That includes its place in the queue, and a permit that is
+     * granted too late.
+     */
+    private Future<Void> endAndReleaseLocks() {
         isOver = true;
-        use().queued().remove(this);
+        semaphoreUse().queued().remove(this);
         if (deadline != null) {
             deadline.cancel();
         }
         if (freeSlotWait != null) {
             freeSlotWait.cancel();
         }
-        return Future.join(List.copyOf(locks).stream().map(LockRequest::abandon).toList())
+        return Future.join(List.copyOf(lockRequests).stream()
+                        .map(LockRequest::abandon)
+                        .toList())
                 .mapEmpty();
     }
 
     /** The condition that a permit is free and could be taken. The request waits for it while it is first in the queue. */
     private final class FreeSlot implements Waiting.Condition<Void> {
-        private boolean areAllHeld;
+        private boolean areAllPermitsHeld;
 
         @Override
         public Future<Boolean> isMet() {
-            SemaphoreNodes nodes = use().nodes();
+            SemaphoreNodes nodes = semaphoreUse().nodes();
             return nodes.taken(session.client()).compose(taken -> {
-                List<String> free = nodes.free(taken, List.of(use()));
-                areAllHeld = free.isEmpty() && SemaphoreNodes.holders(taken).size() == taken.size();
+                List<String> free = nodes.free(taken, List.of(semaphoreUse()));
+                areAllPermitsHeld =
+                        free.isEmpty() && SemaphoreNodes.holders(taken).size() == taken.size();
                 return takeOneOf(free.iterator());
             });
         }
 
         /**
-         * Polls often unless all permits are held, because no event reports that a lock-delay has ended, or that this session has noticed
-         * the loss of a permit.
+         * Returns a long poll interval if all permits are held, because an event reports each release. Otherwise returns a short one: no
+         * event reports that a lock-delay has ended, or that this session has noticed the loss of a permit.
          */
         @Override
         public long pollMs() {
-            return areAllHeld ? POLL_MS : DELAYED_POLL_MS;
+            return areAllPermitsHeld ? POLL_MS : SHORT_POLL_MS;
         }
 
         private Future<Boolean> takeOneOf(Iterator<String> free) {
             return free.hasNext()
-                    ? take(free.next()).compose(over -> over ? Future.succeededFuture(true) : takeOneOf(free))
+                    ? tryTakeSlot(free.next()).compose(over -> over ? Future.succeededFuture(true) : takeOneOf(free))
                     : Future.succeededFuture(false);
         }
     }

@@ -72,9 +72,9 @@ final class PermitRounds {
 
     /** Deals with {@code request} until it is over or in the queue. */
     static void add(PermitRequest request) {
-        LockServiceClient client = request.use().session().client();
-        PermitRounds rounds =
-                Running.of(client).computeIfAbsent(request.use().nodes(), nodes -> new PermitRounds(client, nodes));
+        LockServiceClient client = request.semaphoreUse().session().client();
+        PermitRounds rounds = Running.of(client)
+                .computeIfAbsent(request.semaphoreUse().nodes(), nodes -> new PermitRounds(client, nodes));
         rounds.arrived.add(request);
         if (!rounds.isRunning) {
             rounds.isRunning = true;
@@ -89,23 +89,24 @@ final class PermitRounds {
         }
         Map<SemaphoreUse, Future<?>> sizes = new LinkedHashMap<>();
         List<PermitRequest> batch = batch();
-        batch.forEach(request -> sizes.computeIfAbsent(request.use(), SemaphoreUse::keepSize));
+        batch.forEach(request -> sizes.computeIfAbsent(request.semaphoreUse(), SemaphoreUse::keepSize));
         Future<View> view = view();
         Future.join(view, Future.join(List.copyOf(sizes.values())))
                 .transform(ignored -> {
                     for (PermitRequest request : batch) {
-                        Future<?> size = Objects.requireNonNull(sizes.get(request.use()));
+                        Future<?> size = Objects.requireNonNull(sizes.get(request.semaphoreUse()));
                         if (size.failed() || view.failed()) {
                             failed(request, size.failed() ? size.cause() : view.cause());
                         }
                     }
                     List<PermitRequest> ready = batch.stream()
-                            .filter(request -> request.isNew() && request.use().keepsSize())
+                            .filter(request -> request.isNotYetQueued()
+                                    && request.semaphoreUse().keepsSize())
                             .toList();
                     return view.succeeded() ? serve(ready, view.result()) : Future.succeededFuture();
                 })
                 .onComplete(ignored -> {
-                    fruitless = batch.stream().allMatch(PermitRequest::isNew) ? fruitless + 1 : 0;
+                    fruitless = batch.stream().allMatch(PermitRequest::isNotYetQueued) ? fruitless + 1 : 0;
                     if (!isDone()) {
                         loop.after(
                                 fruitless == 0 ? 0 : Math.min(MAX_PAUSE_MS, retries.pauseMs(fruitless)), this::round);
@@ -114,7 +115,7 @@ final class PermitRounds {
     }
 
     private boolean isDone() {
-        arrived.removeIf(request -> !request.isNew());
+        arrived.removeIf(request -> !request.isNotYetQueued());
         return arrived.isEmpty() && Running.of(client).remove(nodes, this);
     }
 
@@ -123,7 +124,9 @@ final class PermitRounds {
         Set<SemaphoreUse> joining = new HashSet<>();
         List<PermitRequest> batch = new ArrayList<>();
         for (PermitRequest request : arrived) {
-            if (!request.use().keepsSize() && joining.add(request.use()) && joining.size() > MAX_WRITES) {
+            if (!request.semaphoreUse().keepsSize()
+                    && joining.add(request.semaphoreUse())
+                    && joining.size() > MAX_WRITES) {
                 break;
             }
             batch.add(request);
@@ -138,7 +141,7 @@ final class PermitRounds {
 
     private Future<Void> serve(List<PermitRequest> batch, View view) {
         List<SemaphoreUse> users =
-                batch.stream().map(PermitRequest::use).distinct().toList();
+                batch.stream().map(PermitRequest::semaphoreUse).distinct().toList();
         List<String> free = nodes.free(view.taken(), users);
         // The cell may not have heard of the last requests that these sessions have queued.
         int waiters = Math.max(
@@ -161,7 +164,7 @@ final class PermitRounds {
         if (tries == 0 || spare.isEmpty()) {
             return Future.succeededFuture();
         }
-        return request.take(spare.remove())
+        return request.tryTakeSlot(spare.remove())
                 .compose(isOver -> isOver ? Future.succeededFuture() : take(request, spare, tries - 1), failure -> {
                     failed(request, failure);
                     return Future.succeededFuture();
@@ -169,7 +172,7 @@ final class PermitRounds {
     }
 
     private void failed(PermitRequest request, Throwable failure) {
-        if (request.isTry() || !retries.goesOn(failure)) {
+        if (request.hasZeroWait() || !retries.goesOn(failure)) {
             request.fail(failure);
         } else if (request.equals(arrived.get(0))) {
             // One line is enough for all requests.

@@ -31,7 +31,7 @@ public final class StandingMembership implements AutoCloseable {
     private final SessionKeeper sessions;
     private final Listener listener;
     private final Backoff backoff;
-    private final Supplier<Future<Void>> closer = this::shutdown;
+    private final Supplier<Future<Void>> clientCloseHook = this::shutdown;
     private Buffer data;
     private volatile @Nullable Membership membership;
     private boolean closed;
@@ -67,7 +67,7 @@ public final class StandingMembership implements AutoCloseable {
 
     StandingMembership start() {
         client.checkOpen();
-        client.addCloser(closer);
+        client.addCloser(clientCloseHook);
         loop.execute(this::join);
         return this;
     }
@@ -91,7 +91,7 @@ public final class StandingMembership implements AutoCloseable {
     public Future<Void> shutdown() {
         return loop.call(() -> {
             closed = true;
-            client.removeCloser(closer);
+            client.removeCloser(clientCloseHook);
             Membership current = membership;
             membership = null;
             // Leave explicitly, because the member's file would outlast the session if another session has it open.
@@ -99,7 +99,10 @@ public final class StandingMembership implements AutoCloseable {
         });
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop, it starts the shutdown and returns at
+     * once.
+     */
     @Override
     public void close() {
         client.closing().close("the member " + id, this::shutdown);

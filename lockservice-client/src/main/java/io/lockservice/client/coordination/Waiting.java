@@ -32,8 +32,8 @@ public final class Waiting<T> {
     private final Condition<T> condition;
     private final Promise<T> promise = Promise.promise();
     private final Promise<Void> cleanedUp = Promise.promise();
-    private final SessionListener sessionEnd = new SessionEnd();
-    private final Supplier<Future<Void>> closer = this::cancel;
+    private final SessionListener sessionEndListener = new SessionEnd();
+    private final Supplier<Future<Void>> clientCloseHook = this::cancel;
     private Future<T> future = promise.future();
     private boolean isChecking;
     private int failures;
@@ -126,10 +126,10 @@ public final class Waiting<T> {
     }
 
     private Waiting<T> start() {
-        client.addCloser(closer);
+        client.addCloser(clientCloseHook);
         future = loop.call(() -> {
             if (session != null) {
-                session.addOwnListener(sessionEnd);
+                session.addOwnListener(sessionEndListener);
             }
             checkCondition();
             return promise.future();
@@ -181,7 +181,7 @@ public final class Waiting<T> {
     }
 
     private void succeed() {
-        end();
+        removeHooks();
         cleanedUp.tryComplete();
         promise.tryComplete(condition.result());
     }
@@ -190,7 +190,7 @@ public final class Waiting<T> {
         if (promise.future().isComplete()) {
             return;
         }
-        end();
+        removeHooks();
         promise.tryFail(cause);
         if (!isChecking) {
             undo();
@@ -206,10 +206,10 @@ public final class Waiting<T> {
         });
     }
 
-    private void end() {
-        client.removeCloser(closer);
+    private void removeHooks() {
+        client.removeCloser(clientCloseHook);
         if (session != null) {
-            session.removeListener(sessionEnd);
+            session.removeListener(sessionEndListener);
         }
     }
 

@@ -15,9 +15,10 @@ public interface Candidate {
     void elected(Leadership leadership) throws Exception;
 
     /**
-     * Called when this program must stop leading. Unless the lock was already lost, this is called before the lease ends, by the stop
-     * margin. Other candidates can then get the lock only after this method has returned or the lease has ended. Called once for each call
-     * of {@link #elected}, after that has returned.
+     * Called when this program must stop leading: once for each call of {@link #elected}, after that has returned.
+     *
+     * <p>Unless the lock was already lost, the leadership ends at least the {@linkplain ElectionOptions#stopMarginMs stop margin} before
+     * the lease does. Other candidates can then get the lock only after this method has returned or the lease has ended.
      *
      * @throws Exception is logged, and the lock is released anyway
      */

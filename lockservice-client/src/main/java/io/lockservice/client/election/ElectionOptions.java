@@ -45,12 +45,12 @@ public record ElectionOptions(SessionOptions session, String note, long stopMarg
         return new ElectionOptions(session, value, stopMarginMs);
     }
 
-    /** Returns a copy with another stop margin, in milliseconds. */
+    /** Returns a copy with another {@link #stopMarginMs}: how long before the end of the lease the leader has to stop. */
     public ElectionOptions withStopMarginMs(long value) {
         return new ElectionOptions(session, note, value);
     }
 
-    long marginMs(long leaseMs) {
+    long effectiveStopMarginMs(long leaseMs) {
         return stopMarginMs > 0 ? Math.min(stopMarginMs, leaseMs / 2) : Lease.stopMarginMs(leaseMs);
     }
 }

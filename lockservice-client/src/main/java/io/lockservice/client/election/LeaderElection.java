@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * a new {@link Leadership} object.
  *
  * <p>The order is always the same: elected, revoked, lock released, candidate again at the end of the queue. Each leadership has a larger
- * token than the ones before. If the session is not renewed in time, the leadership ends before the lease does, by the stop margin.
+ * token than the ones before. If the session is not renewed in time, the leadership ends before the lease does, by the
+ * {@linkplain ElectionOptions#stopMarginMs stop margin}.
  *
  * <p>{@code resign()} and {@code close()} free the lock with one write, and without a lock-delay.
  *
@@ -79,12 +80,12 @@ public final class LeaderElection implements AutoCloseable {
     private final @Nullable Session borrowedSession;
     private final Backoff backoff;
     private final Promise<Void> finished = Promise.promise();
-    private final Supplier<Future<Void>> closer = this::closeOnLoop;
+    private final Supplier<Future<Void>> clientCloseHook = this::closeOnLoop;
 
     private State state = State.OPENING;
     private @Nullable LockRequest request;
 
-    /** The latest leadership, until the candidate has stopped and the release has ended. */
+    /** Runs the current leadership. It becomes null once the candidate has stopped and the attempt to release the lock has ended. */
     private volatile @Nullable LeadershipRunner runner;
 
     private int failures;
@@ -118,7 +119,7 @@ public final class LeaderElection implements AutoCloseable {
      */
     public static LeaderElection candidate(
             LockServiceClient client, String name, Candidate candidate, ElectionOptions options) {
-        return started(client, null, name, candidate, leadership -> false, options);
+        return createAndStart(client, null, name, candidate, leadership -> false, options);
     }
 
     /**
@@ -126,11 +127,14 @@ public final class LeaderElection implements AutoCloseable {
      * closes the session, the candidacy ends.
      */
     public static LeaderElection candidate(Session session, String name, Candidate candidate, ElectionOptions options) {
-        return started(session.client(), session, name, candidate, leadership -> false, options);
+        return createAndStart(session.client(), session, name, candidate, leadership -> false, options);
     }
 
-    /** Creates an election and starts its candidacy. See {@link Callbacks} for {@code withoutThread}. */
-    static LeaderElection started(
+    /**
+     * Creates an election and starts its candidacy. {@code withoutThread} gets each new leadership first, on the loop. If it returns true,
+     * {@code candidate} is not called for that leadership.
+     */
+    static LeaderElection createAndStart(
             LockServiceClient client,
             @Nullable Session session,
             String name,
@@ -172,7 +176,7 @@ public final class LeaderElection implements AutoCloseable {
      *     HeldLock#release}
      */
     public Future<Void> resign() {
-        return loop.call(this::stop);
+        return loop.call(this::stopLeading);
     }
 
     /**
@@ -182,12 +186,15 @@ public final class LeaderElection implements AutoCloseable {
      */
     public Future<Void> shutdown() {
         boolean isCallback = UserCode.isCaller();
-        // A shutdown waits for the candidate's callback. So a callback that calls this during a shutdown must not wait
-        // in turn.
+        // If a callback calls this while the election is already closing, succeed at once. The closing waits for the
+        // candidate's callback, so waiting here would deadlock.
         return loop.call(() -> state == State.CLOSED && isCallback ? Future.succeededFuture() : closeOnLoop());
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in the candidate's methods. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in the candidate's methods, it
+     * starts the shutdown and returns at once.
+     */
     @Override
     public void close() {
         client.closing().closeWithCallbacks("the candidacy for " + name, this::closeOnLoop);
@@ -199,7 +206,7 @@ public final class LeaderElection implements AutoCloseable {
         }
         state = State.CLOSED;
         LeadershipRunner last = runner;
-        Future<Void> stopped = stop();
+        Future<Void> stopped = stopLeading();
         // Closing a session removes its queue entry as well.
         Future<Void> leftQueue =
                 request == null || sessions.ownsSession() ? Future.succeededFuture() : request.cancel();
@@ -208,14 +215,14 @@ public final class LeaderElection implements AutoCloseable {
             callbacks.shutdown();
             // Remove the closer only now. Otherwise a closing client could release the lock before the leader has
             // stopped.
-            client.removeCloser(closer);
+            client.removeCloser(clientCloseHook);
             finished.handle(result);
         });
         return finished.future();
     }
 
     /** Ends a leadership whose work has failed, so that another candidate can lead. */
-    void failed(Leadership begun) {
+    void onLeaderWorkFailed(Leadership begun) {
         loop.execute(() -> {
             LeadershipRunner currentRunner = runner;
             if (currentRunner != null && currentRunner.leadership().equals(begun) && state != State.CLOSED) {
@@ -226,7 +233,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     void begin() {
-        client.addCloser(closer);
+        client.addCloser(clientCloseHook);
         loop.execute(() -> {
             if (borrowedSession != null) {
                 sessions.borrow(borrowedSession);
@@ -245,17 +252,17 @@ public final class LeaderElection implements AutoCloseable {
                 return;
             }
             if (failure != null) {
-                pause("no session for the election of " + name, failure);
-            } else if (session.remainingMs() <= options.marginMs(session.leaseMs())) {
+                campaignAfterPause("no session for the election of " + name, failure);
+            } else if (session.remainingMs() <= options.effectiveStopMarginMs(session.leaseMs())) {
                 // A leader elected now would have to stop at once.
                 state = State.AWAITING_RENEWAL;
             } else {
-                request(session);
+                requestLock(session);
             }
         });
     }
 
-    private void request(Session campaignSession) {
+    private void requestLock(Session campaignSession) {
         LockRequest started;
         try {
             started = DistributedLock.of(campaignSession)
@@ -263,7 +270,7 @@ public final class LeaderElection implements AutoCloseable {
                             name,
                             LockOptions.exclusive().withNote(options.note()).withOwnActor());
         } catch (LockServiceException e) {
-            pause(name + " cannot be an election", e);
+            campaignAfterPause(name + " cannot be an election", e);
             return;
         }
         state = State.QUEUED;
@@ -271,11 +278,11 @@ public final class LeaderElection implements AutoCloseable {
         started.held().onComplete((lock, failure) -> {
             request = null;
             if (lock != null) {
-                lead(lock);
+                startLeading(lock);
             } else if (failure instanceof SessionExpiredException over) {
                 onSessionEnded(over);
             } else if (failure != null) {
-                pause("the candidacy for " + name + " was refused", failure);
+                campaignAfterPause("the candidacy for " + name + " was refused", failure);
             }
         });
     }
@@ -289,8 +296,8 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    private void lead(HeldLock lock) {
-        long marginMs = options.marginMs(lock.session().leaseMs());
+    private void startLeading(HeldLock lock) {
+        long marginMs = options.effectiveStopMarginMs(lock.session().leaseMs());
         Leadership leadership = new Leadership(lock, TimeUnit.MILLISECONDS.toNanos(marginMs));
         if (state == State.CLOSED || !leadership.isLeader()) {
             lock.release().onComplete(ignored -> campaign());
@@ -299,19 +306,19 @@ public final class LeaderElection implements AutoCloseable {
         state = State.LEADING;
         LeadershipRunner begun = new LeadershipRunner(
                 leadership,
-                callbacks.term(leadership, () -> failed(leadership)),
+                callbacks.term(leadership, () -> onLeaderWorkFailed(leadership)),
                 this::onStopping,
-                () -> release(lock));
+                () -> releaseLock(lock));
         runner = begun;
         begun.over().onComplete(ignored -> onStopped(begun));
         begun.begin();
     }
 
     /**
-     * Releases the leader's lock. A closed election closes its own session instead, so that the hand-over takes only one command in the
-     * log.
+     * Releases the leader's lock. If the election is closing and owns the session, closes the session instead: that frees the lock too, and
+     * saves one write in the cell.
      */
-    private Future<Void> release(HeldLock lock) {
+    private Future<Void> releaseLock(HeldLock lock) {
         if (state != State.CLOSED || lock.session().equals(borrowedSession)) {
             return lock.release();
         }
@@ -323,7 +330,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /** Ends the leadership, if there is one. */
-    private Future<Void> stop() {
+    private Future<Void> stopLeading() {
         LeadershipRunner currentRunner = runner;
         if (currentRunner == null) {
             return Future.succeededFuture();
@@ -343,18 +350,19 @@ public final class LeaderElection implements AutoCloseable {
         if (ended.hasExited()) {
             closeOnLoop();
         } else if (state == State.FAILING) {
-            pause("the leader's work failed", null);
+            campaignAfterPause("the leader's work failed", null);
         } else {
             campaign();
         }
     }
 
     /**
-     * Logs a failure and campaigns again after a pause. The pause stays short if the cell is unreachable or a renewed bearer token is late:
-     * the attempt has already taken an operation timeout, and the token may come at any moment. Other refusals come at once, so their
-     * pauses grow.
+     * Logs a failure and campaigns again after a pause, which grows with each failure.
+     *
+     * <p>The pause does not grow in two cases. If the cell is unreachable, the attempt has already taken a whole operation timeout. If the
+     * bearer token has expired, a new one may come at any moment.
      */
-    private void pause(String why, @Nullable Throwable failure) {
+    private void campaignAfterPause(String why, @Nullable Throwable failure) {
         if (state == State.CLOSED) {
             return;
         }

@@ -36,7 +36,7 @@ public final class LeaderLatch implements AutoCloseable {
     private final ElectionOptions options;
     private final Listeners<LatchListener> listeners = new Listeners<>("a listener of a latch");
     private final List<Promise<Leadership>> waiters = new ArrayList<>();
-    private final Supplier<Future<Void>> closer = this::shutdown;
+    private final Supplier<Future<Void>> clientCloseHook = this::shutdown;
     private @Nullable LeaderElection election;
     private volatile @Nullable Leadership leadership;
     private volatile boolean closed;
@@ -66,9 +66,9 @@ public final class LeaderLatch implements AutoCloseable {
         if (election != null || closed) {
             throw new IllegalStateException("a latch can be started only once");
         }
-        election = LeaderElection.started(
-                client, null, name, new ListenerCandidate(), this::beginsWithoutListeners, options);
-        client.addCloser(closer);
+        election = LeaderElection.createAndStart(
+                client, null, name, new ListenerCandidate(), this::publishIfNoListeners, options);
+        client.addCloser(clientCloseHook);
     }
 
     /**
@@ -226,7 +226,10 @@ public final class LeaderLatch implements AutoCloseable {
         return running == null ? Future.succeededFuture() : running.shutdown();
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in a listener. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in a listener, it starts the
+     * shutdown and returns at once.
+     */
     @Override
     public void close() {
         markClosed();
@@ -242,7 +245,7 @@ public final class LeaderLatch implements AutoCloseable {
 
     private void markClosed() {
         closed = true;
-        client.removeCloser(closer);
+        client.removeCloser(clientCloseHook);
         Leadership ended = leadership;
         if (ended != null) {
             ended.end();
@@ -258,10 +261,10 @@ public final class LeaderLatch implements AutoCloseable {
         return new CancellationException("the latch of " + name + " is closed");
     }
 
-    private void failed(Leadership newLeadership) {
+    private void onListenerFailed(Leadership newLeadership) {
         LeaderElection running = election();
         if (running != null) {
-            running.failed(newLeadership);
+            running.onLeaderWorkFailed(newLeadership);
         }
     }
 
@@ -275,20 +278,21 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Publishes the leadership directly on the loop if the latch has no listeners, and returns whether it did. With listeners, their thread
-     * publishes it: a program that has seen a leadership may rely on {@link LatchListener#notLeader}, which is called only after
-     * {@link LatchListener#isLeader}.
+     * If the latch has no listeners, {@linkplain #publishLeadership publishes} the leadership at once and returns true.
+     *
+     * <p>Otherwise returns false, and the listeners' thread publishes it just before it calls {@link LatchListener#isLeader}. So each
+     * leadership that the program has seen is followed by {@link LatchListener#notLeader}.
      */
-    private boolean beginsWithoutListeners(Leadership newLeadership) {
+    private boolean publishIfNoListeners(Leadership newLeadership) {
         boolean hasNone = listeners.copy().isEmpty();
         if (hasNone) {
-            publish(newLeadership);
+            publishLeadership(newLeadership);
         }
         return hasNone;
     }
 
-    /** Shows the leadership to the program. Returns false if the latch is closed. */
-    private boolean publish(Leadership newLeadership) {
+    /** Makes this the latch's current leadership, and wakes the callers that wait for it. Returns false if the latch is closed. */
+    private boolean publishLeadership(Leadership newLeadership) {
         leadership = newLeadership;
         if (closed) {
             newLeadership.end();
@@ -307,12 +311,12 @@ public final class LeaderLatch implements AutoCloseable {
 
         @Override
         public void elected(Leadership newLeadership) {
-            if (!publish(newLeadership)) {
+            if (!publishLeadership(newLeadership)) {
                 return;
             }
             notifiedListeners = listeners.copy();
             if (!callListeners(notifiedListeners, listener -> listener.isLeader(newLeadership))) {
-                failed(newLeadership);
+                onListenerFailed(newLeadership);
             }
         }
 

@@ -58,7 +58,7 @@ public final class Leadership {
     }
 
     /** Extends the leadership after its session was renewed. Has no effect on a leadership that has ended. */
-    synchronized void renewed() {
+    synchronized void onSessionRenewed() {
         if (isLeader()) {
             endNanos = leaseEndNanos();
         }

@@ -68,7 +68,7 @@ final class LeadershipRunner {
 
     /** The session was renewed. */
     void renewed() {
-        leadership.renewed();
+        leadership.onSessionRenewed();
         if (leadership.isLeader()) {
             check();
         } else {

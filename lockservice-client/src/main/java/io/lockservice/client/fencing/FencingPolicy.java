@@ -131,11 +131,11 @@ public final class FencingPolicy {
     }
 
     /** Whether {@link #checkWithGuard} returns without blocking. */
-    boolean guardAnswersAtOnce(String lock, Sequencer sequencer) {
-        return guard.answersAtOnce(lock, sequencer.token());
+    boolean canCheckWithoutBlocking(String lock, Sequencer sequencer) {
+        return guard.canDecideWithoutSaving(lock, sequencer.token());
     }
 
-    /** The final check, by the guard. Blocks if a larger token must be saved. */
+    /** Runs the final check, {@link TokenGuard#admit}. Blocks if a larger token must be saved. */
     Optional<ProblemDetails> checkWithGuard(String lock, Sequencer sequencer) {
         try {
             guard.admit(lock, sequencer.token());

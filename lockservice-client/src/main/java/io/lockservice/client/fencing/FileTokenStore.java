@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileTokenStore implements TokenStore, Closeable {
     private static final String HEADER = "lockservice tokens 1";
-    private static final String CHECKSUM = "crc32c ";
+    private static final String CHECKSUM_PREFIX = "crc32c ";
 
     /**
      * Prefix of the system properties that list the files open in this process. System properties are shared by all class
@@ -44,7 +44,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
     private final FileChannel lockFile;
     private final Map<String, Long> tokens = new TreeMap<>();
 
-    private final AtomicBoolean isGuarded = new AtomicBoolean();
+    private final AtomicBoolean isReservedForGuard = new AtomicBoolean();
 
     /** Guards the tokens and the file. It is not a monitor, because a virtual thread that blocks in a monitor pins its carrier thread. */
     private final Lock accessLock = new ReentrantLock();
@@ -67,7 +67,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
             throw inUseException(real);
         }
         try {
-            return uninterrupted(() -> lockAndRead(real));
+            return runUninterruptibly(() -> lockAndRead(real));
         } catch (IOException | RuntimeException e) {
             System.clearProperty(OPEN_FILE_PROPERTY_PREFIX + real);
             throw e;
@@ -87,11 +87,11 @@ public final class FileTokenStore implements TokenStore, Closeable {
         FileChannel lockFile = FileChannel.open(
                 file.resolveSibling(file.getFileName() + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            if (lock(lockFile) == null) {
+            if (tryLockFile(lockFile) == null) {
                 throw inUseException(file);
             }
             FileTokenStore store = new FileTokenStore(file, lockFile);
-            store.read();
+            store.readTokens();
             return store;
         } catch (IOException | RuntimeException e) {
             lockFile.close();
@@ -103,9 +103,9 @@ public final class FileTokenStore implements TokenStore, Closeable {
         return new IOException("the tokens in " + file + " are in use by another guard");
     }
 
-    /** Reserves this store for one guard; throws if it already has one. */
-    void guard() throws IOException {
-        if (isGuarded.getAndSet(true)) {
+    /** Reserves this store for one {@link TokenGuard}; throws if it already has one. */
+    void reserveForGuard() throws IOException {
+        if (isReservedForGuard.getAndSet(true)) {
             throw inUseException(file);
         }
     }
@@ -132,7 +132,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
             // The map changes only after a successful write. If it fails, the guard does not admit the token, and saves
             // it again with
             // the next request.
-            tokens.putAll(uninterrupted(() -> write(all)));
+            tokens.putAll(runUninterruptibly(() -> writeTokens(all)));
         } finally {
             accessLock.unlock();
         }
@@ -141,7 +141,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
     /**
      * Runs {@code work} to its end despite interrupts, which would close the files it uses. Restores the interrupt afterwards.
      */
-    private static <T> T uninterrupted(Work<T> work) throws IOException {
+    private static <T> T runUninterruptibly(Work<T> work) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
             while (true) {
@@ -162,8 +162,8 @@ public final class FileTokenStore implements TokenStore, Closeable {
         T run() throws IOException;
     }
 
-    private Map<String, Long> write(Map<String, Long> all) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(text(all).getBytes(StandardCharsets.US_ASCII));
+    private Map<String, Long> writeTokens(Map<String, Long> all) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(formatTokens(all).getBytes(StandardCharsets.US_ASCII));
         try (FileChannel out = FileChannel.open(
                 temporaryFile,
                 StandardOpenOption.CREATE,
@@ -193,7 +193,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
         }
     }
 
-    private static @Nullable FileLock lock(FileChannel channel) throws IOException {
+    private static @Nullable FileLock tryLockFile(FileChannel channel) throws IOException {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
@@ -212,23 +212,24 @@ public final class FileTokenStore implements TokenStore, Closeable {
         }
     }
 
-    private static String text(Map<String, Long> tokens) {
+    private static String formatTokens(Map<String, Long> tokens) {
         StringBuilder text = new StringBuilder(HEADER).append('\n');
         tokens.forEach((resource, token) -> text.append(token)
                 .append(' ')
                 .append(PercentText.encode(resource))
                 .append('\n'));
-        return text + CHECKSUM + checksum(text.toString()) + "\n";
+        return text + CHECKSUM_PREFIX + checksum(text.toString()) + "\n";
     }
 
-    private void read() throws IOException {
+    private void readTokens() throws IOException {
         if (!Files.exists(file)) {
             return;
         }
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        int end = text.lastIndexOf(CHECKSUM);
+        int end = text.lastIndexOf(CHECKSUM_PREFIX);
         String content = end < 0 ? "" : text.substring(0, end);
-        if (!content.startsWith(HEADER + "\n") || !text.substring(end).equals(CHECKSUM + checksum(content) + "\n")) {
+        if (!content.startsWith(HEADER + "\n")
+                || !text.substring(end).equals(CHECKSUM_PREFIX + checksum(content) + "\n")) {
             throw new IOException(
                     file + " is damaged, or is not a token file. Without it former holders of locks could be let in:"
                             + " restore it, or delete it when all of them have certainly ended");

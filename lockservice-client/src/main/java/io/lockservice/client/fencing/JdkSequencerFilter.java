@@ -49,7 +49,7 @@ public final class JdkSequencerFilter extends Filter {
     public void doFilter(HttpExchange exchange, Chain chain) throws IOException {
         String lock = policy.lockFor(
                 exchange.getRequestMethod(), exchange.getRequestURI().getRawPath());
-        Optional<ProblemDetails> refusal = lock == null ? Optional.empty() : refusal(exchange, lock);
+        Optional<ProblemDetails> refusal = lock == null ? Optional.empty() : findRefusal(exchange, lock);
         if (refusal.isPresent()) {
             refuse(exchange, refusal.get());
         } else {
@@ -57,7 +57,7 @@ public final class JdkSequencerFilter extends Filter {
         }
     }
 
-    private Optional<ProblemDetails> refusal(HttpExchange exchange, String lock) throws IOException {
+    private Optional<ProblemDetails> findRefusal(HttpExchange exchange, String lock) throws IOException {
         List<String> headers = exchange.getRequestHeaders().getOrDefault(FencingPolicy.HEADER, List.of());
         Optional<ProblemDetails> localRefusal = policy.checkLocally(lock, headers);
         if (localRefusal.isPresent()) {
@@ -83,7 +83,7 @@ public final class JdkSequencerFilter extends Filter {
         try (exchange) {
             // If most of the body is unread when the exchange closes, the connection is reset and the client may
             // miss the response.
-            skip(exchange.getRequestBody());
+            discardBody(exchange.getRequestBody());
             byte[] body = refusal.body().getBytes();
             exchange.getResponseHeaders().set("Content-Type", ProblemDetails.MEDIA_TYPE);
             boolean bodiless = exchange.getRequestMethod().equals("HEAD");
@@ -94,7 +94,7 @@ public final class JdkSequencerFilter extends Filter {
         }
     }
 
-    private static void skip(InputStream body) throws IOException {
+    private static void discardBody(InputStream body) throws IOException {
         byte[] chunk = new byte[8_192];
         int left = MAX_UNREAD_BYTES;
         int read = body.read(chunk);

@@ -43,7 +43,7 @@ public final class TokenGuard {
      */
     public static TokenGuard keptIn(TokenStore store) throws IOException {
         if (store instanceof FileTokenStore file) {
-            file.guard();
+            file.reserveForGuard();
         }
         return new TokenGuard(store, store.load());
     }
@@ -59,15 +59,17 @@ public final class TokenGuard {
         if (largestToken.differsFrom(token)) {
             checkBeforeRaising(resource, largestToken, token);
             largestToken.actionLock.writeLock().lock();
-            raise(resource, largestToken, token);
+            raiseTokenAndUnlock(resource, largestToken, token);
         }
     }
 
     /**
-     * Runs {@code action}, and admits no larger token for this resource until it has ended. Actions with the same token can run
-     * at the same time. A new holder's first request waits for those of the old one, and later requests of the old one wait
-     * with it and are refused. So an action must not use the same resource with a larger token, and must not wait for another
-     * thread that uses the resource. An interrupt ends the wait.
+     * Runs {@code action}, and admits no larger token for this resource until it has ended. Actions with the same token can run at the same
+     * time.
+     *
+     * <p>A call with a larger token waits for the running actions. Calls with the old token that arrive meanwhile wait too, and are then
+     * refused. So an action must not use the same resource with a larger token, and must not wait for another thread that uses the
+     * resource. An interrupt ends the wait.
      *
      * @return the result of the action
      * @throws StaleTokenException if a larger token has been seen; the action did not run
@@ -80,7 +82,7 @@ public final class TokenGuard {
         if (largestToken.differsFrom(token)) {
             checkBeforeRaising(resource, largestToken, token);
             largestToken.actionLock.writeLock().lockInterruptibly();
-            raise(resource, largestToken, token);
+            raiseTokenAndUnlock(resource, largestToken, token);
         }
         largestToken.actionLock.readLock().lockInterruptibly();
         try {
@@ -101,7 +103,7 @@ public final class TokenGuard {
     }
 
     /** Whether {@link #admit} would return or throw without waiting for the disk. */
-    boolean answersAtOnce(String resource, long token) {
+    boolean canDecideWithoutSaving(String resource, long token) {
         LargestToken largestToken = largestTokens.get(resource);
         return store instanceof NoOpStore
                 || (largestToken != null && (token < largestToken.seenToken || token == largestToken.savedToken));
@@ -141,7 +143,7 @@ public final class TokenGuard {
     }
 
     /** Saves the token. The caller holds the write lock, and this method releases it. */
-    private void raise(String resource, LargestToken largestToken, long token) {
+    private void raiseTokenAndUnlock(String resource, LargestToken largestToken, long token) {
         try {
             check(resource, largestToken, token);
             if (token != largestToken.savedToken) {

@@ -72,7 +72,7 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
 
     private Future<Optional<ProblemDetails>> checkWithGuard(String lock, Sequencer sequencer) {
         Context context = Vertx.currentContext();
-        if (context == null || policy.guardAnswersAtOnce(lock, sequencer)) {
+        if (context == null || policy.canCheckWithoutBlocking(lock, sequencer)) {
             return Future.succeededFuture(policy.checkWithGuard(lock, sequencer));
         }
         return context.executeBlocking(() -> policy.checkWithGuard(lock, sequencer), false);

@@ -36,12 +36,15 @@ public final class History {
 
     /** Up to {@code limit} versions of a file, or changes at and below a directory, the newest first. The node may have been deleted. */
     public Pending<List<FileVersion>> versions(String name, int limit) {
-        return list(name, false, limit);
+        return listVersions(name, false, limit);
     }
 
-    /** Up to {@code limit} deletions of files at and below {@code name} that are still missing, the newest first. */
+    /**
+     * Lists up to {@code limit} deleted files at and below {@code name}, the newest deletion first. Files that were created again are left
+     * out.
+     */
     public Pending<List<FileVersion>> deletedFiles(String name, int limit) {
-        return list(name, true, limit);
+        return listVersions(name, true, limit);
     }
 
     /** The content that a file had at {@code moment}. Fails with {@code no-such-node} if it did not exist then. */
@@ -53,12 +56,15 @@ public final class History {
      * Plans a rollback of a file, or of a directory with everything below it, to the contents at the moment {@code to}. Changes nothing.
      */
     public Pending<Rollback> planRollback(String name, Moment to) {
-        return plan(name, to, null);
+        return requestRollbackPlan(name, to, null);
     }
 
-    /** Same as {@link #planRollback(String, Moment)}, but fails with {@code generation-mismatch} if it would undo a change after this revision. */
+    /**
+     * Same as {@link #planRollback(String, Moment)}, but fails with {@code generation-mismatch} if it would undo a change made after the
+     * revision {@code unchangedSince}.
+     */
     public Pending<Rollback> planRollback(String name, Moment to, long unchangedSince) {
-        return plan(name, to, unchangedSince);
+        return requestRollbackPlan(name, to, unchangedSince);
     }
 
     /** Drops all earlier versions of a file for good. Its current content stays. Needs the right {@code change}. */
@@ -66,7 +72,7 @@ public final class History {
         return send(HistoryApi.eraseHistory(checkedName(name)));
     }
 
-    /** The rules for the names that the caller may read. */
+    /** Lists the {@linkplain HistoryRule history rules} of all names that the caller may read. */
     public Pending<List<HistoryRule>> rules() {
         return send(HistoryApi.listHistoryRules())
                 .map(all -> all.rules().stream().map(HistoryApi.Rule::offered).toList());
@@ -87,12 +93,15 @@ public final class History {
                 .map(HistoryApi.Rule::offered);
     }
 
-    /** Removes the rule of exactly this name, so that the nearest rule above it applies. Fails with {@code not-found} if there is none. */
+    /**
+     * Removes the {@link HistoryRule} that was set for {@code name}. The rule of the nearest ancestor that has one then applies. Fails with
+     * {@code not-found} if {@code name} has no rule of its own.
+     */
     public Pending<Void> removeRule(String name) {
         return send(HistoryApi.removeHistoryRule(checkedName(name)));
     }
 
-    private Pending<List<FileVersion>> list(String name, boolean deleted, int limit) {
+    private Pending<List<FileVersion>> listVersions(String name, boolean deleted, int limit) {
         return Pages.atMost(
                         limit,
                         this::send,
@@ -101,7 +110,7 @@ public final class History {
                 .map(all -> all.stream().map(HistoryApi.Version::offered).toList());
     }
 
-    private Pending<Rollback> plan(String name, Moment to, @Nullable Long unchangedSince) {
+    private Pending<Rollback> requestRollbackPlan(String name, Moment to, @Nullable Long unchangedSince) {
         return send(HistoryApi.planRollback(checkedName(name), to, unchangedSince))
                 .map(plan -> new Rollback(this, name, to, plan));
     }

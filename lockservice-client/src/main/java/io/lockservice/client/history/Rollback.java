@@ -43,8 +43,8 @@ public final class Rollback {
     /** The first 1,000 changes. */
     public List<Change> changes() {
         return plan.changes().stream()
-                .map(each ->
-                        new Change(each.name(), action(each.action()), HistoryApi.kindOf(each.kind()), each.revision()))
+                .map(each -> new Change(
+                        each.name(), parseAction(each.action()), HistoryApi.kindOf(each.kind()), each.revision()))
                 .toList();
     }
 
@@ -69,7 +69,7 @@ public final class Rollback {
      * @return the revision after them. Fails with {@code cannot-roll-back} unless the plan {@link #isAtomic}
      */
     public Pending<Long> commit() {
-        return send(false);
+        return sendTransactions(false);
     }
 
     /**
@@ -79,7 +79,7 @@ public final class Rollback {
      * @return the revision after the last one
      */
     public Pending<Long> commitInParts() {
-        return send(true);
+        return sendTransactions(true);
     }
 
     /** How many changes the cell has confirmed so far. */
@@ -87,19 +87,19 @@ public final class Rollback {
         return committed.get();
     }
 
-    private Pending<Long> send(boolean inParts) {
-        return Pages.follow(history::send, part(inParts, ""), done -> {
+    private Pending<Long> sendTransactions(boolean inParts) {
+        return Pages.follow(history::send, buildRollbackCall(inParts, ""), done -> {
                     committed.addAndGet(done.count());
-                    return done.next().isEmpty() ? null : part(inParts, done.next());
+                    return done.next().isEmpty() ? null : buildRollbackCall(inParts, done.next());
                 })
                 .map(HistoryApi.Rollback::revision);
     }
 
-    private ApiCall<HistoryApi.Rollback> part(boolean inParts, String after) {
+    private ApiCall<HistoryApi.Rollback> buildRollbackCall(boolean inParts, String after) {
         return HistoryApi.rollBack(name, to, plan.revision(), inParts, after);
     }
 
-    private static RollbackStep.Action action(String label) {
+    private static RollbackStep.Action parseAction(String label) {
         return Stream.of(RollbackStep.Action.values())
                 .filter(each -> each.label().equals(label))
                 .findAny()

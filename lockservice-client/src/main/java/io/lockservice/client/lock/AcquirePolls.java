@@ -146,6 +146,6 @@ final class AcquirePolls {
     }
 
     private void giveBack(@Nullable String granted, Runnable then) {
-        locks.giveBack(name, granted).done().onComplete(ignored -> then.run());
+        locks.releaseInCell(name, granted).done().onComplete(ignored -> then.run());
     }
 }

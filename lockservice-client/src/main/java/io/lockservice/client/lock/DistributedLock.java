@@ -37,7 +37,7 @@ public final class DistributedLock {
 
     private final Session session;
     private final LocalQueues queues;
-    private final ThreadActors actors = new ThreadActors();
+    private final ThreadActors threadActors = new ThreadActors();
 
     private DistributedLock(Session session) {
         this.session = session;
@@ -112,12 +112,14 @@ public final class DistributedLock {
     }
 
     /**
-     * Acquires all of these locks or none. It waits for one after the other, in the order of their names, and holds the earlier ones
-     * meanwhile. So two such calls never cause a deadlock, unless {@link LockOptions#withActor} gives concurrent calls the same actor.
-     * The wait in {@code options} is for all locks together.
+     * Acquires all of these locks or none. The call waits for one lock after the other, in the order of their names, and holds the earlier
+     * ones meanwhile. The wait time in {@code options} is for all locks together.
      *
-     * @return the locks once all are held. Fails as {@link LockRequest#held()} does, and with {@code lock-lost} if an earlier lock is
-     *     lost during the wait. After a failure or a cancellation, the client releases what it had got
+     * <p>Because of that order, two such calls never cause a deadlock, unless {@link LockOptions#withActor} gives concurrent calls the same
+     * actor.
+     *
+     * @return the locks once all are held. Fails as {@link LockRequest#held()} does, and with {@code lock-lost} if an earlier lock is lost
+     *     during the wait. After a failure or a cancellation, the client releases what it had got
      */
     public Pending<HeldLocks> acquireAllAsync(Collection<String> names, LockOptions options) {
         try {
@@ -166,10 +168,13 @@ public final class DistributedLock {
         return tryAcquireAllAsync(names);
     }
 
-    /** Blocks until the lock is held. For deadlock detection, the calling thread counts as the actor unless {@code options} name one. */
-    HeldLock hold(String name, LockOptions options) throws InterruptedException {
+    /**
+     * Blocks until the lock is held. For deadlock detection, the calling thread counts as the {@linkplain LockOptions#withActor actor}
+     * unless {@code options} name one.
+     */
+    HeldLock acquireBlocking(String name, LockOptions options) throws InterruptedException {
         return options.actor().isEmpty()
-                ? actors.await(
+                ? threadActors.await(
                         session.client().loop(), absolute(name), actor -> request(name, options.withActor(actor)))
                 : request(name, options).await();
     }
@@ -183,10 +188,10 @@ public final class DistributedLock {
     }
 
     /**
-     * Releases the grant that {@code sequencer} describes, but no newer one of {@code name} in the same session. Without a
-     * sequencer it removes the session's queue entry, or releases the lock if that was granted in the meantime.
+     * Releases the lock {@code name} in the cell, with retries. With a {@code sequencer}, only that grant is released, and never a newer
+     * one. Without a sequencer, the session's queue entry is removed, or its lock is released if it was granted in the meantime.
      */
-    GivingBack giveBack(String name, @Nullable String sequencer) {
+    GivingBack releaseInCell(String name, @Nullable String sequencer) {
         return session.client()
                 .retries()
                 .giveBack(

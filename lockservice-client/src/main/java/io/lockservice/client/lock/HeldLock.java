@@ -37,16 +37,22 @@ public final class HeldLock implements AutoCloseable {
 
     private volatile @Nullable LockServiceException lossReason;
 
-    /** Whether a transaction that releases this hold is on its way. The cell may have given the lock to somebody else already. */
+    /**
+     * Whether a transaction that releases this hold has been sent and not answered yet. The cell may already have given the lock to
+     * somebody else.
+     */
     private volatile boolean isReleaseInDoubt;
 
     /** Whether the client's loop has processed the release or the loss of this hold. */
     private boolean isEndProcessed;
 
-    /** The request that releases the lock in the cell; null unless this hold was the last one that shared its grant. */
+    /**
+     * The request that releases the lock in the cell. Several holds can share one {@link SessionGrant}, and only the last to be released
+     * sends this request. Null until then, and for the other holds.
+     */
     private @Nullable GivingBack release;
 
-    private Runnable endTask = () -> {};
+    private Runnable onHoldEnded = () -> {};
 
     HeldLock(SessionGrant grant) {
         this.grant = grant;
@@ -85,27 +91,27 @@ public final class HeldLock implements AutoCloseable {
      * as the lease runs out here, which is before it ends in the cell; true again if the session turns out to be safe.
      */
     public boolean isHeld() {
-        return recordAnswer(holds());
+        return noteReportedAsHeld(isCertainlyHeld());
     }
 
-    private boolean holds() {
+    private boolean isCertainlyHeld() {
         return !isReleaseInDoubt && !ended && session.state() == Session.State.SAFE;
     }
 
     /** Records whether the program is being told that it holds the lock, and returns {@code isHeld}. */
-    private boolean recordAnswer(boolean isHeld) {
+    private boolean noteReportedAsHeld(boolean isHeld) {
         wasToldNotHeld = !isHeld;
         return isHeld;
     }
 
     /**
-     * Whether the lock was released or lost, so that {@link #isHeld()} never becomes true again. A session in jeopardy is not
-     * enough.
+     * Whether the lock was released or lost, so that {@link #isHeld()} never becomes true again. While the session is only in jeopardy, the
+     * lock is not over.
      */
     public boolean isOver() {
-        // Record only an end. In jeopardy this returns false, which must not erase that the program was told "not
-        // held".
-        return hasEnded() && !recordAnswer(false);
+        // Note the answer only if the hold has ended. "Not over" does not mean "held", so it must not reset
+        // wasToldNotHeld.
+        return hasEnded() && !noteReportedAsHeld(false);
     }
 
     boolean hasEnded() {
@@ -115,13 +121,13 @@ public final class HeldLock implements AutoCloseable {
     /** How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
     public long remainingMs() {
         long remainingMs = isReleaseInDoubt || ended ? 0 : session.remainingMs();
-        recordAnswer(remainingMs > 0);
+        noteReportedAsHeld(remainingMs > 0);
         return remainingMs;
     }
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return grant.check(session.client()::call).map(this::recordAnswer);
+        return grant.check(session.client()::call).map(this::noteReportedAsHeld);
     }
 
     /**
@@ -134,14 +140,14 @@ public final class HeldLock implements AutoCloseable {
     public Future<Boolean> settled() {
         return session.client().loop().call(() -> {
             if (ended || session.state() == Session.State.SAFE) {
-                return Future.succeededFuture(recordAnswer(!loss.isSo()));
+                return Future.succeededFuture(noteReportedAsHeld(!loss.isSo()));
             }
             return grant.check(session::call)
                     .map(valid -> valid || (isEndProcessed && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)
                             : Future.failedFuture(failure))
-                    .map(this::recordAnswer);
+                    .map(this::noteReportedAsHeld);
         });
     }
 
@@ -151,11 +157,11 @@ public final class HeldLock implements AutoCloseable {
      */
     public void onLost(Consumer<LockServiceException> listener) {
         isReleasedOrHasListener = true;
-        tellOfLoss(listener);
+        addInternalLossListener(listener);
     }
 
     /** Same as {@link #onLost}, for the client's internal listeners. Such a listener does not count as the program noticing the loss. */
-    void tellOfLoss(Consumer<LockServiceException> listener) {
+    void addInternalLossListener(Consumer<LockServiceException> listener) {
         loss.tell(listener);
     }
 
@@ -191,7 +197,7 @@ public final class HeldLock implements AutoCloseable {
      * @hidden
      */
     public void atEnd(Runnable task) {
-        endTask = task;
+        onHoldEnded = task;
         if (isEndProcessed) {
             task.run();
         }
@@ -229,7 +235,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Calls {@link #release} and waits up to 10 s for it, but not on an event loop.
+     * Starts {@link #release}, and waits up to 10 s for it to complete. If called on an event loop, it starts the release and returns at
+     * once.
      *
      * @throws LockServiceException with the code {@code lock-lost} if the lock was lost or its lease has run out, and the program has not
      *     noticed. The program has noticed if this object or {@link Session#isSafe} has told it so, if it has a listener here or at the
@@ -238,7 +245,7 @@ public final class HeldLock implements AutoCloseable {
      */
     @Override
     public void close() {
-        LockServiceException unnoticedLoss = isWatched() ? null : lossSoFar();
+        LockServiceException unnoticedLoss = wouldProgramKnowOfLoss() ? null : lossExceptionOrNull();
         if (unnoticedLoss != null) {
             // Do not wait for the release: the cell may be unreachable, and a wait would only delay the exception.
             release();
@@ -249,10 +256,10 @@ public final class HeldLock implements AutoCloseable {
         session.client().closing().close("the lock of " + name(), () -> releaseOnLoop(GivingBack::done));
     }
 
-    /** Whether the program knows of a loss, if there is one. */
-    boolean isWatched() {
-        // Count a refused fenced call only if it came at most a lease before the loss was noticed. An earlier
-        // transaction may have failed because of another guard.
+    /** Whether the program has noticed a loss of this lock, or would notice one. If so, {@link #close} does not throw. */
+    boolean wouldProgramKnowOfLoss() {
+        // A call that the cell refused for this lock's sequencer has told the program of the loss. Ignore refusals from
+        // more than a lease before the loss: such a transaction may have failed because of another guard.
         long noticedNanos = lossReason == null ? session.client().loop().nanoTime() : lostNanos;
         long earliestNanos = noticedNanos - TimeUnit.MILLISECONDS.toNanos(session.leaseMs());
         return isReleasedOrHasListener
@@ -265,7 +272,7 @@ public final class HeldLock implements AutoCloseable {
      * Returns the exception that reports a loss of the lock up to now; null if the lock is certainly held, or the program is releasing it.
      */
     @Nullable
-    LockServiceException lossSoFar() {
+    LockServiceException lossExceptionOrNull() {
         boolean isHeldOrReleasing = ended || isReleaseInDoubt || session.state() == Session.State.SAFE;
         // Read the reason last, because a loss sets the reason before it ends the hold.
         LockServiceException reason = lossReason;
@@ -280,11 +287,14 @@ public final class HeldLock implements AutoCloseable {
 
     @Override
     public String toString() {
-        return name() + " (" + mode().label() + ", token " + token() + (holds() ? ", held)" : ", not held)");
+        return name() + " (" + mode().label() + ", token " + token() + (isCertainlyHeld() ? ", held)" : ", not held)");
     }
 
-    /** Records that the grant is lost. The listeners are called later, by {@link #tellLoss}, unless this hold was already released. */
-    void lost(LockServiceException reason) {
+    /**
+     * Records that the grant is lost. The listeners are called later, by {@link #notifyLossListeners}, unless this hold was already
+     * released.
+     */
+    void markLost(LockServiceException reason) {
         if (!ended) {
             lostNanos = session.client().loop().nanoTime();
             lossReason = reason;
@@ -324,11 +334,11 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /** Called when the cell has answered a transaction that might release this hold. The hold continues unless it was released. */
-    void keep() {
+    void clearReleaseInDoubt() {
         isReleaseInDoubt = false;
     }
 
-    void tellLoss() {
+    void notifyLossListeners() {
         loss.tellAll();
     }
 
@@ -344,6 +354,6 @@ public final class HeldLock implements AutoCloseable {
         isEndProcessed = true;
         long heldNanos = session.client().loop().nanoTime() - acquiredNanos;
         session.client().observers().tell(observer -> observer.lockEnded(name(), heldNanos, isLost));
-        endTask.run();
+        onHoldEnded.run();
     }
 }

@@ -9,16 +9,16 @@ import java.util.Optional;
 /** Locks that were acquired together. Each can be released, or lost, on its own. Thread-safe. */
 public final class HeldLocks implements AutoCloseable {
     private final DistributedLock locks;
-    private final Map<String, HeldLock> byName;
+    private final Map<String, HeldLock> locksByName;
 
-    HeldLocks(DistributedLock locks, Map<String, HeldLock> byName) {
+    HeldLocks(DistributedLock locks, Map<String, HeldLock> locksByName) {
         this.locks = locks;
-        this.byName = byName;
+        this.locksByName = locksByName;
     }
 
     /** The locks, in the order of their names. */
     public List<HeldLock> all() {
-        return List.copyOf(byName.values());
+        return List.copyOf(locksByName.values());
     }
 
     /**
@@ -27,32 +27,33 @@ public final class HeldLocks implements AutoCloseable {
      * @throws IllegalArgumentException if it is not one of these
      */
     public HeldLock get(String name) {
-        HeldLock lock = byName.get(locks.absolute(name));
+        HeldLock lock = locksByName.get(locks.absolute(name));
         if (lock == null) {
-            throw new IllegalArgumentException(name + " is not one of the locks " + byName.keySet());
+            throw new IllegalArgumentException(name + " is not one of the locks " + locksByName.keySet());
         }
         return lock;
     }
 
     /** Whether {@link HeldLock#isHeld()} is true for every lock. */
     public boolean isHeld() {
-        return byName.values().stream().allMatch(HeldLock::isHeld);
+        return locksByName.values().stream().allMatch(HeldLock::isHeld);
     }
 
     /** Releases every lock, as {@link HeldLock#release} does. */
     public Future<Void> release() {
-        return Future.join(byName.values().stream().map(HeldLock::release).toList())
+        return Future.join(locksByName.values().stream().map(HeldLock::release).toList())
                 .mapEmpty();
     }
 
     /**
-     * Calls {@link #release} and waits up to 10 s for it, but not on an event loop.
+     * Starts {@link #release}, and waits up to 10 s for it to complete. If called on an event loop, it starts the release and returns at
+     * once.
      *
      * @throws LockServiceException with the code {@code lock-lost}, as {@link HeldLock#close} does
      */
     @Override
     public void close() {
-        Optional<LockServiceException> unseen = unseenLoss();
+        Optional<LockServiceException> unseen = findUnnoticedLoss();
         release();
         if (unseen.isPresent()) {
             throw unseen.get();
@@ -61,27 +62,28 @@ public final class HeldLocks implements AutoCloseable {
                 .client()
                 .closing()
                 .close(
-                        "the locks of " + byName.keySet(),
-                        () -> Future.join(byName.values().stream()
+                        "the locks of " + locksByName.keySet(),
+                        () -> Future.join(locksByName.values().stream()
                                         .map(HeldLock::releaseAtLast)
                                         .toList())
                                 .mapEmpty());
     }
 
     /**
-     * Returns the exception for a lost lock, unless the program has noticed a loss. A program that knows of one lost lock has stopped its
-     * work under all of them.
+     * Returns the exception for the first lost lock. Empty if no lock is lost, or if the program has noticed any of the losses: it has then
+     * stopped its work under all these locks.
      */
-    private Optional<LockServiceException> unseenLoss() {
-        List<HeldLock> lost =
-                all().stream().filter(lock -> lock.lossSoFar() != null).toList();
-        return lost.stream().anyMatch(HeldLock::isWatched)
+    private Optional<LockServiceException> findUnnoticedLoss() {
+        List<HeldLock> lost = all().stream()
+                .filter(lock -> lock.lossExceptionOrNull() != null)
+                .toList();
+        return lost.stream().anyMatch(HeldLock::wouldProgramKnowOfLoss)
                 ? Optional.empty()
-                : lost.stream().findFirst().map(HeldLock::lossSoFar);
+                : lost.stream().findFirst().map(HeldLock::lossExceptionOrNull);
     }
 
     @Override
     public String toString() {
-        return byName.values().toString();
+        return locksByName.values().toString();
     }
 }

@@ -42,7 +42,7 @@ public record LockOptions(
      * The placeholder that {@link #withOwnActor} stores as the actor. Each call replaces it with a new name. A separate flag would change
      * the components of this released record.
      */
-    private static final String OWN_ACTOR = "own-*";
+    private static final String UNIQUE_ACTOR_PLACEHOLDER = "own-*";
 
     private static final AtomicLong ACTOR_COUNTER = new AtomicLong();
     private static final LockOptions EXCLUSIVE =
@@ -59,7 +59,7 @@ public record LockOptions(
         }
     }
 
-    /** Options without an actor. */
+    /** Creates options that name no thread or task as their {@linkplain #withActor actor}. */
     public LockOptions(
             LockMode mode,
             @Nullable Duration waitTime,
@@ -122,25 +122,26 @@ public record LockOptions(
     }
 
     /**
-     * Returns a copy that makes each call a new actor, so threads may share these options. That actor holds no other lock and waits for
-     * none. So a request for one lock is never refused as a deadlock. {@link #actor()} is then {@code own-*}, and each call replaces the
-     * star.
+     * Returns a copy with which deadlock detection treats each call as an independent task, or {@linkplain #withActor actor}. A request for
+     * a single lock is then never refused as a deadlock, and threads may share these options.
+     *
+     * <p>{@link #actor()} of the copy is the placeholder {@code own-*}, which each call replaces with a unique name.
      */
     public LockOptions withOwnActor() {
-        return withActor(OWN_ACTOR);
+        return withActor(UNIQUE_ACTOR_PLACEHOLDER);
     }
 
     /** Returns the options for one call, with a new actor name in place of the placeholder of {@link #withOwnActor}. */
-    LockOptions forOneCall() {
-        return actor.equals(OWN_ACTOR) ? withActor(newActor()) : this;
+    LockOptions withResolvedActor() {
+        return actor.equals(UNIQUE_ACTOR_PLACEHOLDER) ? withActor(newActorName()) : this;
     }
 
-    static String newActor() {
+    static String newActorName() {
         return "own-" + ACTOR_COUNTER.incrementAndGet();
     }
 
     /** Builds the HTTP call for one poll that waits up to {@code pollMs}. Polls of equal length get identical calls. */
-    ApiCall<Optional<LockApi.Grant>> request(Operation put, long pollMs) {
+    ApiCall<Optional<LockApi.Grant>> toAcquireCall(Operation put, long pollMs) {
         return LockApi.acquireLock(put, mode, pollMs, create, note, lockDelayMs, reclaim, actor);
     }
 }

@@ -68,24 +68,24 @@ public final class LockRequest extends PendingLock {
     private Operation acquireOperation;
     private final Promise<Void> withdrawn = Promise.promise();
     private final SessionListener sessionWatcher = new SessionWatcher();
-    private final QueueEntry entry = new Entry();
+    private final QueueEntry localQueueEntry = new Entry();
 
     private State state = State.QUEUED_LOCALLY;
     private @Nullable AcquirePolls polls;
     private @Nullable SessionGrant grant;
     private long pollMs;
-    private int failures;
+    private int failedPollCount;
 
     /**
-     * Whether the current attempt asks for the lock without waiting. The client does that first when it is at its limit of waiting calls,
-     * because a long poll would be queued in the client even if the lock is free.
+     * Whether the current attempt asks for the lock without waiting. The first attempt does so if the client has reached its limit of
+     * waiting calls. A long poll would then be held back in the client, even if the lock is free.
      */
     private boolean isTryingWithoutWait;
 
     /** Whether a session event has suggested that the lock is lost. Such an event can arrive before the reply that grants the lock. */
     private boolean mayBeLost;
 
-    private Loop.@Nullable Timer deadline;
+    private Loop.@Nullable Timer waitTimer;
 
     LockRequest(DistributedLock locks, String name, LockOptions options, Operation acquireOperation) {
         super(locks.session().client().loop());
@@ -93,7 +93,7 @@ public final class LockRequest extends PendingLock {
         this.session = locks.session();
         this.retries = session.client().retries();
         this.name = name;
-        this.options = options.forOneCall();
+        this.options = options.withResolvedActor();
         this.acquireOperation = acquireOperation;
     }
 
@@ -135,13 +135,13 @@ public final class LockRequest extends PendingLock {
         acquireOperation = trace == null ? acquireOperation : acquireOperation.header(TraceId.HEADER, trace);
         session.addOwnListener(sessionWatcher);
         if (state == State.QUEUED_LOCALLY) {
-            locks.queues().enter(name, entry);
+            locks.queues().enter(name, localQueueEntry);
         }
         Duration wait = options.waitTime();
         if (wait != null && !wait.isZero() && (state == State.QUEUED_LOCALLY || state == State.ASKING)) {
-            deadline = loop.after(wait.toMillis(), this::onWaitTimeout);
+            waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
         } else if (state == State.QUEUED_LOCALLY) {
-            deadline = isTry()
+            waitTimer = isTry()
                     ? loop.after(retries.operationTimeoutMs(), this::onWaitTimeout)
                     : loop.after(LONG_LOCAL_WAIT_MS, this::logLongLocalWait);
         }
@@ -155,7 +155,7 @@ public final class LockRequest extends PendingLock {
                     List.of(),
                     0));
         } else if (!isTry()) {
-            deadline = loop.after(ANSWER_GRACE_MS, this::failWithoutAnswer);
+            waitTimer = loop.after(ANSWER_GRACE_MS, this::failWithoutAnswer);
         }
     }
 
@@ -170,7 +170,7 @@ public final class LockRequest extends PendingLock {
 
     /**
      * Logs a hint if the request still waits behind another request of its session. The caller may be waiting for a lock that it holds
-     * itself, which the client cannot detect without an actor.
+     * itself, which the client detects only if the requests have an {@linkplain LockOptions#withActor actor}.
      */
     private void logLongLocalWait() {
         if (state == State.QUEUED_LOCALLY) {
@@ -191,7 +191,7 @@ public final class LockRequest extends PendingLock {
         AcquirePolls newPolls = new AcquirePolls(
                 locks,
                 name,
-                options.request(acquireOperation, askedMs)
+                options.toAcquireCall(acquireOperation, askedMs)
                         .with(first -> first.idempotencyKey(session.client().newIdempotencyKey())));
         polls = newPolls;
         poll(newPolls);
@@ -231,7 +231,7 @@ public final class LockRequest extends PendingLock {
 
     private void onGranted(LockApi.Grant answer) {
         grant = new SessionGrant(
-                locks, name, options.mode(), answer, () -> locks.queues().leave(name, entry));
+                locks, name, options.mode(), answer, () -> locks.queues().leave(name, localQueueEntry));
         state = State.UNCONFIRMED;
         deliverIfSafe();
     }
@@ -258,7 +258,7 @@ public final class LockRequest extends PendingLock {
     }
 
     private void onStillQueued(AcquirePolls currentPolls, long sentNanos) {
-        failures = 0;
+        failedPollCount = 0;
         if (isWaitOver()) {
             failWithHolders();
         } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos) < pollMs / 2) {
@@ -295,10 +295,10 @@ public final class LockRequest extends PendingLock {
             return;
         }
         // Log the first failure, because a caller that waits without a limit gets no other hint of an outage.
-        if (failures++ == 0) {
+        if (failedPollCount++ == 0) {
             retries.report(LOG, "still waiting for the lock of " + name + ", but the cell does not answer", failure, 1);
         }
-        loop.after(retries.pauseMs(failures), () -> poll(currentPolls));
+        loop.after(retries.pauseMs(failedPollCount), () -> poll(currentPolls));
     }
 
     /**
@@ -312,25 +312,25 @@ public final class LockRequest extends PendingLock {
         AcquirePolls sentPolls = cause instanceof SessionExpiredException ? null : polls;
         stopWaiting(State.WITHDRAWING);
         if (sentPolls == null) {
-            end();
+            leaveLocalQueue();
         } else {
-            sentPolls.withdraw(withdrawn::tryComplete, this::end);
+            sentPolls.withdraw(withdrawn::tryComplete, this::leaveLocalQueue);
         }
         promise.tryFail(cause);
     }
 
-    private void end() {
+    private void leaveLocalQueue() {
         state = State.ENDED;
-        locks.queues().leave(name, entry);
+        locks.queues().leave(name, localQueueEntry);
         withdrawn.tryComplete();
     }
 
     private void stopWaiting(State next) {
         state = next;
         session.removeListener(sessionWatcher);
-        if (deadline != null) {
-            deadline.cancel();
-            deadline = null;
+        if (waitTimer != null) {
+            waitTimer.cancel();
+            waitTimer = null;
         }
     }
 

@@ -10,8 +10,9 @@ import io.lockservice.client.txn.Transaction;
 import io.lockservice.client.txn.TransactionResult;
 
 /**
- * The steps of a {@link Transaction} that acquire and release locks. They need a session, and never wait for a holder. Each list of steps
- * may name a lock once, and both lists must do the same with it, or the commit throws {@link IllegalArgumentException}.
+ * The steps of a {@link Transaction} that acquire and release locks. They need a session, and never wait for a holder. A lock may appear
+ * once in {@code then} and once in {@code otherwise}, and must have the same kind of step in both. If not, the commit throws
+ * {@link IllegalArgumentException}.
  *
  * <p>Before it sends anything, the client checks the steps of both lists against the session's other locks. The commit fails with
  * {@link io.lockservice.client.LockHeldException} if the session holds or waits for a lock to acquire, unless both are shared, and with

@@ -204,7 +204,7 @@ final class LockTransaction {
         if (result != null) {
             executed(result);
         } else if (failure != null && isNothingDone(failure)) {
-            releases.forEach(HeldLock::keep);
+            releases.forEach(HeldLock::clearReleaseInDoubt);
             settled.complete();
             fail(Problems.namingLock(lockAt(Refusal.of(failure).index()), failure));
         } else if (failure != null) {
@@ -274,7 +274,7 @@ final class LockTransaction {
                 release.lock().finishRelease(inCell.contains(release.lock().name()));
             }
         }
-        releases.forEach(HeldLock::keep);
+        releases.forEach(HeldLock::clearReleaseInDoubt);
         settled.complete();
         if (isAbandoned) {
             fail(new CancellationException("the transaction was cancelled"));
@@ -385,7 +385,7 @@ final class LockTransaction {
             } else if (granted != null || mayBeGranted) {
                 String sequencer = granted == null ? null : granted.sequencer();
                 settled.future()
-                        .compose(ignored -> locks.giveBack(name, sequencer).done())
+                        .compose(ignored -> locks.releaseInCell(name, sequencer).done())
                         .onComplete(ignored -> leave());
             } else {
                 leave();

@@ -37,7 +37,7 @@ final class MultiLockRequest {
         this.loop = locks.session().client().loop();
         this.names = names.iterator();
         // One actor for all locks, so that the cell knows what this call holds while it waits.
-        this.options = (options.actor().isEmpty() ? options.withOwnActor() : options).forOneCall();
+        this.options = (options.actor().isEmpty() ? options.withOwnActor() : options).withResolvedActor();
         this.startNanos = loop.nanoTime();
     }
 
@@ -73,7 +73,7 @@ final class MultiLockRequest {
     }
 
     private void got(HeldLock lock) {
-        lock.tellOfLoss(this::fail);
+        lock.addInternalLossListener(this::fail);
         held.put(lock.name(), lock);
         next();
     }

@@ -125,7 +125,7 @@ final class SessionGrant {
             gone();
             return null;
         }
-        GivingBack release = locks.giveBack(name, sequencer);
+        GivingBack release = locks.releaseInCell(name, sequencer);
         release.done().onComplete(ignored -> gone());
         return release;
     }
@@ -171,9 +171,9 @@ final class SessionGrant {
         session.removeListener(watcher);
         List<HeldLock> all = List.copyOf(holders.keySet());
         holders.clear();
-        all.forEach(lock -> lock.lost(reason));
+        all.forEach(lock -> lock.markLost(reason));
         gone();
-        all.forEach(HeldLock::tellLoss);
+        all.forEach(HeldLock::notifyLossListeners);
     }
 
     private final class Watcher implements SessionListener {

@@ -13,13 +13,14 @@ import io.vertx.core.Future;
  * <p>Readers of one session read at the same time. They share the session's grant, so they have the same token. A held lock cannot change
  * its mode: release it and acquire it again.
  *
- * <p>The cell refuses a wait as a deadlock only if it is known who holds and waits: with {@link View#hold}, or with an actor in the
- * options. Any other request counts as a task that holds no other lock.
+ * <p>The cell refuses a wait as a deadlock only if it is known who holds and waits: with {@link View#hold}, or with an
+ * {@linkplain LockOptions#withActor actor} in the options. Any other request counts as a task that holds no other lock.
  *
  * <p>A holder that requests the write lock waits for itself. It fails with {@code deadlock} only if both requests have the same actor and
- * the wait has no limit. The readers' grant has the actor of the session's first reader, so the cell misses a deadlock of a later reader,
- * and may refuse a harmless wait of the first reader. A writer enters the cell's queue only when the readers of its own session have
- * finished.
+ * the wait has no limit.
+ *
+ * <p>The cell knows only the actor of a session's first reader. So it misses a deadlock of a later reader, and may refuse a harmless wait
+ * of the first reader. A writer enters the cell's queue only when the readers of its own session have finished.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class SharedLock {
@@ -161,12 +162,12 @@ public final class SharedLock {
 
         /** Same as {@link #hold()}, with options. */
         public HeldLock hold(LockOptions options) throws InterruptedException {
-            return locks.hold(name, options.withMode(mode));
+            return locks.acquireBlocking(name, options.withMode(mode));
         }
 
         /**
-         * Returns the options with this view's mode, and with an actor of their own if they name none. Without an actor, the cell would
-         * treat all requests of the session as one task.
+         * Returns the options with this view's mode. Adds {@link LockOptions#withOwnActor} if they name no actor, because deadlock
+         * detection would otherwise treat all requests of the session as one task.
          */
         private LockOptions withModeAndActor(LockOptions options) {
             return (options.actor().isEmpty() ? options.withOwnActor() : options).withMode(mode);

@@ -21,7 +21,7 @@ final class ThreadActors {
     private record Hold(HeldLock lock, Actor actor) {}
 
     private static final class Actor {
-        final String name = LockOptions.newActor();
+        final String name = LockOptions.newActorName();
 
         /** Whether the cell may count a grant as this actor's that its thread has released. */
         boolean isStale;

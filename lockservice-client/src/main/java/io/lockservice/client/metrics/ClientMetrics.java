@@ -53,7 +53,7 @@ public final class ClientMetrics implements MeterBinder {
     private static final class Meters implements ClientObserver {
         private final MeterRegistry registry;
         private final Tags tags;
-        private final AtomicInteger held = new AtomicInteger();
+        private final AtomicInteger heldLockCount = new AtomicInteger();
 
         Meters(MeterRegistry registry, Tags tags) {
             this.registry = registry;
@@ -62,8 +62,8 @@ public final class ClientMetrics implements MeterBinder {
 
         void registerGauges(LockServiceClient client) {
             for (Session.State state : new Session.State[] {Session.State.SAFE, Session.State.JEOPARDY}) {
-                Gauge.builder(PREFIX + "sessions", client, from -> count(from, state))
-                        .tags(tags.and("state", label(state)))
+                Gauge.builder(PREFIX + "sessions", client, from -> countSessions(from, state))
+                        .tags(tags.and("state", toTagValue(state)))
                         .description("Open sessions: `safe` or in `jeopardy`")
                         .register(registry);
             }
@@ -72,52 +72,52 @@ public final class ClientMetrics implements MeterBinder {
                     .baseUnit("seconds")
                     .description("Seconds until the first session is in jeopardy unless a keep-alive succeeds")
                     .register(registry);
-            Gauge.builder(PREFIX + "locks.held", held, AtomicInteger::get)
+            Gauge.builder(PREFIX + "locks.held", heldLockCount, AtomicInteger::get)
                     .tags(tags)
                     .description("Locks held now")
                     .register(registry);
-            registerCache(ClientCaches.of(client));
-            registerRegistries(ClientRegistries.of(client));
+            registerCacheMeters(ClientCaches.of(client));
+            registerNameRegistryGauges(ClientRegistries.of(client));
         }
 
-        private void registerRegistries(ClientRegistries of) {
-            registry("registry.services", of, ClientRegistries::services)
+        private void registerNameRegistryGauges(ClientRegistries of) {
+            nameRegistryGauge("registry.services", of, ClientRegistries::services)
                     .description("Services that are kept up to date")
                     .register(registry);
-            registry("registry.instances", of, ClientRegistries::instances)
+            nameRegistryGauge("registry.instances", of, ClientRegistries::instances)
                     .description("Instances of the services that are kept up to date")
                     .register(registry);
-            registry("registry.age", of, from -> from.oldestMs() / 1e3)
+            nameRegistryGauge("registry.age", of, from -> from.oldestMs() / 1e3)
                     .baseUnit("seconds")
                     .description(
                             "Seconds since the cell confirmed the oldest cached service. Above 30, the cell is unreachable")
                     .register(registry);
-            registry("registry.registrations", of, ClientRegistries::registered)
+            nameRegistryGauge("registry.registrations", of, ClientRegistries::registered)
                     .tags(tags.and("state", "registered"))
                     .description("Instances that this program wants to have registered: `registered` or `missing`")
                     .register(registry);
-            registry("registry.registrations", of, from -> Math.max(0, from.wanted() - from.registered()))
+            nameRegistryGauge("registry.registrations", of, from -> Math.max(0, from.wanted() - from.registered()))
                     .tags(tags.and("state", "missing"))
                     .description("Instances that this program wants to have registered: `registered` or `missing`")
                     .register(registry);
         }
 
-        private Gauge.Builder<ClientRegistries> registry(
+        private Gauge.Builder<ClientRegistries> nameRegistryGauge(
                 String name, ClientRegistries of, ToDoubleFunction<ClientRegistries> value) {
             return Gauge.builder(PREFIX + name, of, value).tags(tags);
         }
 
-        private void registerCache(ClientCaches caches) {
+        private void registerCacheMeters(ClientCaches caches) {
             String reads = "Reads in sessions with a cache: `hit` or `miss`";
-            cacheCount(caches, "cache.reads", reads, Tags.of("result", "hit"), CacheStats::hits);
-            cacheCount(caches, "cache.reads", reads, Tags.of("result", "miss"), CacheStats::misses);
-            cacheCount(
+            registerCacheCounter(caches, "cache.reads", reads, Tags.of("result", "hit"), CacheStats::hits);
+            registerCacheCounter(caches, "cache.reads", reads, Tags.of("result", "miss"), CacheStats::misses);
+            registerCacheCounter(
                     caches,
                     "cache.invalidations",
                     "Cache entries dropped because the cell invalidated them",
                     Tags.empty(),
                     CacheStats::invalidations);
-            cacheCount(
+            registerCacheCounter(
                     caches,
                     "cache.evictions",
                     "Cache entries dropped because the cache was full",
@@ -134,7 +134,7 @@ public final class ClientMetrics implements MeterBinder {
                     .register(registry);
         }
 
-        private void cacheCount(
+        private void registerCacheCounter(
                 ClientCaches caches, String name, String description, Tags more, ToLongFunction<CacheStats> count) {
             FunctionCounter.builder(PREFIX + name, caches, from -> count.applyAsLong(from.stats()))
                     .tags(tags.and(more))
@@ -144,7 +144,7 @@ public final class ClientMetrics implements MeterBinder {
 
         @Override
         public void sessionEnded(boolean closedHere) {
-            count(
+            incrementCounter(
                     "sessions.ended",
                     "Sessions that ended: `closed` by this program, or `expired`",
                     Tags.of("reason", closedHere ? "closed" : "expired"),
@@ -153,42 +153,42 @@ public final class ClientMetrics implements MeterBinder {
 
         @Override
         public void keepAlive(Outcome outcome, long nanos) {
-            time(
+            recordDuration(
                     "keepalive",
                     "Duration of keep-alives. Without events, the cell holds each for about a quarter of the lease, at most 20 s",
-                    Tags.of("outcome", label(outcome)),
+                    Tags.of("outcome", toTagValue(outcome)),
                     nanos);
         }
 
         @Override
         public void operation(String method, String path, Outcome outcome, int retries, long nanos) {
-            String resource = resource(path);
-            Tags kind = Tags.of("method", method, "resource", resource, "outcome", label(outcome));
-            time(
+            String resource = resourceOfPath(path);
+            Tags kind = Tags.of("method", method, "resource", resource, "outcome", toTagValue(outcome));
+            recordDuration(
                     "operations",
                     "Duration of operations over all attempts. The outcome is `done`, `refused`, `not-done`, `unknown` or `cancelled`",
                     kind,
                     nanos);
-            count("retries", "Retries of operations", Tags.of("resource", resource), retries);
+            incrementCounter("retries", "Retries of operations", Tags.of("resource", resource), retries);
         }
 
         @Override
         public void lockHeld(String name) {
-            held.incrementAndGet();
+            heldLockCount.incrementAndGet();
         }
 
         @Override
         public void lockEnded(String name, long nanos, boolean lost) {
-            // A lock acquired before the metrics were bound was never added.
-            held.updateAndGet(now -> Math.max(0, now - 1));
-            time(
+            // Stay at 0 or above, because a lock that was acquired before the metrics were bound was never counted.
+            heldLockCount.updateAndGet(now -> Math.max(0, now - 1));
+            recordDuration(
                     "locks.hold",
                     "How long locks were held until they were `released` or `lost`",
                     Tags.of("end", lost ? "lost" : "released"),
                     nanos);
         }
 
-        private void time(String name, String description, Tags more, long nanos) {
+        private void recordDuration(String name, String description, Tags more, long nanos) {
             Timer.builder(PREFIX + name)
                     .tags(tags.and(more))
                     .description(description)
@@ -196,7 +196,7 @@ public final class ClientMetrics implements MeterBinder {
                     .record(nanos, TimeUnit.NANOSECONDS);
         }
 
-        private void count(String name, String description, Tags more, int times) {
+        private void incrementCounter(String name, String description, Tags more, int times) {
             Counter.builder(PREFIX + name)
                     .tags(tags.and(more))
                     .description(description)
@@ -204,7 +204,7 @@ public final class ClientMetrics implements MeterBinder {
                     .increment(times);
         }
 
-        private static double count(LockServiceClient client, Session.State state) {
+        private static double countSessions(LockServiceClient client, Session.State state) {
             return client.sessions().stream()
                     .filter(session -> session.state() == state)
                     .count();
@@ -221,12 +221,12 @@ public final class ClientMetrics implements MeterBinder {
         /**
          * Returns {@code locks} for {@code /v1/locks/...}. Keeps the number of tag values small, however many names there are.
          */
-        private static String resource(String path) {
+        private static String resourceOfPath(String path) {
             String[] parts = path.split("[/?]", 4);
             return parts.length > 2 ? parts[2] : "";
         }
 
-        private static String label(Enum<?> value) {
+        private static String toTagValue(Enum<?> value) {
             return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }

@@ -31,7 +31,7 @@ public record CacheStats(long hits, long misses, long invalidations, long evicti
     }
 
     /** Returns the statistics of a session that has ended: the counters stay, but the cache has no entries. */
-    CacheStats ended() {
+    CacheStats withoutEntries() {
         return new CacheStats(hits, misses, invalidations, evictions, 0, 0);
     }
 }

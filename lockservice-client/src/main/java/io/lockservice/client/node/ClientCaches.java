@@ -40,7 +40,7 @@ public final class ClientCaches {
 
     synchronized void ended(NodeCache cache) {
         if (open.remove(cache)) {
-            ended = ended.plus(cache.stats().ended());
+            ended = ended.plus(cache.stats().withoutEntries());
         }
     }
 }

@@ -73,7 +73,7 @@ public final class Handle {
         return Nodes.of(session).open(name, options);
     }
 
-    /** The name of the node, with the cell's real name. */
+    /** The name of the node, with the cell's real name instead of {@code local}. */
     public String name() {
         return name.path();
     }
@@ -103,17 +103,17 @@ public final class Handle {
 
     /** The whole content of a file with its metadata, read together. */
     public Pending<Contents> getContentsAndStat() {
-        return read(Seen.Part.CONTENT, Nodes::contents);
+        return read(Seen.Part.CONTENT, Nodes::toContents);
     }
 
     /** The node's metadata. */
     public Pending<Stat> getStat() {
-        return read(Seen.Part.STAT, Nodes::stat);
+        return read(Seen.Part.STAT, Nodes::toStat);
     }
 
     /** The direct children of a directory, with their metadata. */
     public Pending<Directory> readDir() {
-        return read(Seen.Part.CHILDREN, Nodes::directory);
+        return read(Seen.Part.CHILDREN, Nodes::toDirectory);
     }
 
     /** Replaces the whole content of a file. */
@@ -131,7 +131,8 @@ public final class Handle {
 
     /** The ACLs that the node names. */
     public Pending<Acl> getAcl() {
-        return call(() -> session.call(AclApi.getAcls(name()).through(id).map(Handle::acl)));
+        return startTrackedCall(
+                () -> session.call(AclApi.getAcls(name()).through(id).map(Handle::toAcl)));
     }
 
     /** Sets the ACLs that the node names. {@link Acl#aclGeneration()} is ignored. */
@@ -150,17 +151,17 @@ public final class Handle {
     }
 
     /**
-     * Acquires the node's lock for the session, and waits for it as long as {@code lock} allows. If the call is cancelled, the
+     * Acquires the node's lock for the session, and waits for it as long as the options {@code lock} allow. If the call is cancelled, the
      * queue entry is removed. The lock belongs to the session, and stays held after the handle is closed.
      *
-     * <p>If this handle already has the lock in this mode, the result is the same hold. While the session is in jeopardy, the
-     * call first waits until it is known whether the handle still has the lock, but no longer than {@code lock} allows.
+     * <p>If this handle already has the lock in this mode, the result is the same hold. While the session is in jeopardy, the call first
+     * waits until it is known whether the handle still has the lock, but no longer than {@code lock} allows.
      */
     public Pending<HeldLock> acquireAsync(LockOptions lock) {
-        return call(() -> {
+        return startTrackedCall(() -> {
             HeldLock earlierHold = heldLock;
             if (earlierHold == null || earlierHold.isOver() || earlierHold.mode() != lock.mode()) {
-                return request(lock);
+                return requestLock(lock);
             }
             Reacquisition reacquisition = new Reacquisition(earlierHold, lock);
             return new Pending<>(reacquisition.start(), reacquisition::cancel);
@@ -177,8 +178,8 @@ public final class Handle {
         return acquireAsync(lock);
     }
 
-    private Pending<HeldLock> request(LockOptions lock) {
-        Operation put = fenced(LockApi.acquireLock(name())).operation();
+    private Pending<HeldLock> requestLock(LockOptions lock) {
+        Operation put = withHandleAndSequencer(LockApi.acquireLock(name())).operation();
         LockRequest request = DistributedLock.of(session).request(name(), lock, put);
         return new Pending<>(request.held().onSuccess(lockHeld -> heldLock = lockHeld), request.pending()::cancel);
     }
@@ -198,23 +199,20 @@ public final class Handle {
         return tryAcquireAsync(lock);
     }
 
-    /** Releases the lock that was acquired through this handle. Fails with {@code not-heldLock} if there is none. */
+    /** Releases the lock that was acquired through this handle. Fails with {@code not-held} if there is none. */
     public Pending<Void> release() {
-        return call(() -> {
+        return startTrackedCall(() -> {
             HeldLock lock = heldLock;
             heldLock = null;
-            return lock == null ? Pending.failed(notHeld()) : new Pending<>(lock.release(), () -> {});
+            return lock == null ? Pending.failed(notHeldException()) : new Pending<>(lock.release(), () -> {});
         });
     }
 
-    /**
-     * The sequencer of the lock that is held through this handle, for others to check. Fails with {@code not-heldLock} if there is
-     * none.
-     */
+    /** The sequencer of the lock that is held through this handle, for others to check. Fails with {@code not-held} if there is none. */
     public Pending<String> getSequencer() {
-        return call(() -> {
+        return startTrackedCall(() -> {
             HeldLock lock = heldLock;
-            return lock == null || !lock.isHeld() ? Pending.failed(notHeld()) : Pending.of(lock.sequencer());
+            return lock == null || !lock.isHeld() ? Pending.failed(notHeldException()) : Pending.of(lock.sequencer());
         });
     }
 
@@ -228,7 +226,8 @@ public final class Handle {
 
     /** Whether a sequencer that was received from another program is valid now. */
     public Pending<Boolean> checkSequencer(String sequencer) {
-        return call(() -> session.call(LockApi.checkSequencer(sequencer).map(LockApi.Validity::valid)));
+        return startTrackedCall(
+                () -> session.call(LockApi.checkSequencer(sequencer).map(LockApi.Validity::valid)));
     }
 
     /**
@@ -243,9 +242,10 @@ public final class Handle {
     }
 
     /**
-     * Closes the handle. Later calls fail with {@code handle-closed}. Calls in progress are not cancelled, but may fail because
-     * the handle is closed. Locks stay held. An ephemeral node is deleted when nobody has it open any more. Waits
-     * up to 10 s for the cell, but not on an event loop.
+     * Closes the handle. Later calls fail with {@code handle-closed}. Calls in progress are not cancelled, but may fail because the handle
+     * is closed. Locks stay held. An ephemeral node is deleted when nobody has it open any more.
+     *
+     * <p>This method waits up to 10 s for the cell to confirm. On an event loop, the closing starts but this method does not wait.
      *
      * @return never fails: closing is retried until the cell answers or the session has ended
      */
@@ -272,7 +272,7 @@ public final class Handle {
 
     private Future<Void> closeOnLoop() {
         if (closeResult == null) {
-            nodes.closing(this);
+            nodes.onHandleClosing(this);
             closeResult = session.client()
                     .retries()
                     .giveBack(
@@ -281,7 +281,7 @@ public final class Handle {
                             NodeApi.closeHandle(id).operation(),
                             Set.of())
                     .done()
-                    .andThen(ignored -> nodes.closed(this))
+                    .andThen(ignored -> nodes.onHandleClosed(this))
                     .otherwiseEmpty();
         }
         return closeResult;
@@ -294,12 +294,12 @@ public final class Handle {
     }
 
     private <T> Pending<T> read(Seen.Part part, Function<Seen, T> converter) {
-        Function<Seen, T> checkedConverter = seen -> converter.apply(sameInstance(seen));
+        Function<Seen, T> checkedConverter = seen -> converter.apply(requireSameInstance(seen));
         Seen copy = unusableReason == null && options.modes().contains(HandleMode.READ) ? cachedRead(part) : null;
         if (copy != null) {
             return Nodes.convertCached(copy, checkedConverter);
         }
-        return call(() -> nodes.reads().read(name, part, id).map(checkedConverter));
+        return startTrackedCall(() -> nodes.reads().read(name, part, id).map(checkedConverter));
     }
 
     private @Nullable Seen cachedRead(Seen.Part part) {
@@ -307,7 +307,7 @@ public final class Handle {
     }
 
     /** Fails if the node was deleted and another one was created under its name. */
-    private Seen sameInstance(Seen seen) {
+    private Seen requireSameInstance(Seen seen) {
         long instance = stat.instance();
         if (seen instanceof Seen.Node node) {
             instance = node.stat().instance();
@@ -323,28 +323,28 @@ public final class Handle {
     }
 
     private <T> Pending<T> write(ApiCall<T> write) {
-        return call(() -> session.call(fenced(write)));
+        return startTrackedCall(() -> session.call(withHandleAndSequencer(write)));
     }
 
     private Pending<Acl> writeAcl(Acl acl, @Nullable Long generation) {
         return write(AclApi.setAcls(name(), acl.read(), acl.write(), acl.change(), generation, false)
-                .map(Handle::acl));
+                .map(Handle::toAcl));
     }
 
-    private static Acl acl(AclApi.Acls acls) {
+    private static Acl toAcl(AclApi.Acls acls) {
         return new Acl(acls.read(), acls.write(), acls.change(), acls.aclGeneration());
     }
 
-    private <T> ApiCall<T> fenced(ApiCall<T> write) {
+    private <T> ApiCall<T> withHandleAndSequencer(ApiCall<T> write) {
         return write.through(id).fencedBy(fencingSequencer);
     }
 
-    private LockServiceException notHeld() {
+    private LockServiceException notHeldException() {
         return new LockServiceException(
                 ProblemCode.NOT_HELD.label(), "the lock of " + name + " is not held through this handle");
     }
 
-    private <T> Pending<T> call(Supplier<Pending<T>> work) {
+    private <T> Pending<T> startTrackedCall(Supplier<Pending<T>> work) {
         Call<T> call = new Call<>(work);
         return new Pending<>(
                 loop.call(call::start),
@@ -352,8 +352,8 @@ public final class Handle {
     }
 
     /**
-     * Acquires a lock that this handle may still have. Requests it from the cell only if it turns out to be lost, within the
-     * rest of the waiting time.
+     * A request for a lock that this handle has acquired before. It returns the earlier hold if that is still valid. If the hold was lost,
+     * it asks the cell again, for the rest of the wait time.
      */
     private final class Reacquisition {
         private final HeldLock earlierHold;
@@ -394,7 +394,7 @@ public final class Handle {
                             promise.complete(earlierHold);
                         } else {
                             end();
-                            Pending<HeldLock> begun = request(optionsWithRemainingWait());
+                            Pending<HeldLock> begun = requestLock(optionsWithRemainingWait());
                             request = begun;
                             begun.future().onComplete(promise);
                         }

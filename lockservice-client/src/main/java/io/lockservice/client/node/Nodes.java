@@ -44,7 +44,7 @@ public final class Nodes {
     private final @Nullable NodeCache cache;
     private final CachedReads reads;
     private final HandleEvents events = new HandleEvents();
-    private final Map<String, Name> handles = new HashMap<>();
+    private final Map<String, Name> nodeNamesByHandleId = new HashMap<>();
 
     private Nodes(Session session, OwnWrites ownWrites) {
         this.session = session;
@@ -53,7 +53,7 @@ public final class Nodes {
         this.reads = new CachedReads(session, cache, ownWrites::isAbout);
         if (cache != null) {
             ClientCaches.of(session.client()).opened(cache);
-            loop.execute(() -> ownWrites.cache(handles::get, this::drop));
+            loop.execute(() -> ownWrites.cache(nodeNamesByHandleId::get, this::dropFromCache));
         }
         session.addOwnListener(new SessionWatcher());
     }
@@ -80,12 +80,12 @@ public final class Nodes {
 
     /** A file's content and metadata, read together. Fails with {@code not-a-file} for a directory. */
     public Pending<Contents> getContentsAndStat(String name) {
-        return read(name, Seen.Part.CONTENT, Nodes::contents);
+        return read(name, Seen.Part.CONTENT, Nodes::toContents);
     }
 
     /** A node's metadata. Fails with {@code no-such-node} if the node does not exist. */
     public Pending<Stat> getStat(String name) {
-        return read(name, Seen.Part.STAT, Nodes::stat);
+        return read(name, Seen.Part.STAT, Nodes::toStat);
     }
 
     /**
@@ -93,7 +93,7 @@ public final class Nodes {
      * that are created or deleted meanwhile may or may not be included.
      */
     public Pending<Directory> readDir(String name) {
-        return read(name, Seen.Part.CHILDREN, Nodes::directory);
+        return read(name, Seen.Part.CHILDREN, Nodes::toDirectory);
     }
 
     /** Replaces a file's whole content, or creates the file if it does not exist. Its directory must exist. */
@@ -160,16 +160,16 @@ public final class Nodes {
     }
 
     /** Stops the events of a handle that is being closed. */
-    void closing(Handle handle) {
+    void onHandleClosing(Handle handle) {
         events.closed(handle);
     }
 
     /** Forgets a handle that the cell has closed. */
-    void closed(Handle handle) {
-        handles.remove(handle.id());
+    void onHandleClosed(Handle handle) {
+        nodeNamesByHandleId.remove(handle.id());
     }
 
-    static Contents contents(Seen seen) {
+    static Contents toContents(Seen seen) {
         if (!(seen instanceof Seen.Node node)) {
             throw exceptionFor(seen);
         }
@@ -181,14 +181,14 @@ public final class Nodes {
         return new Contents(node.stat(), node.content());
     }
 
-    static Stat stat(Seen seen) {
+    static Stat toStat(Seen seen) {
         if (seen instanceof Seen.Node node) {
             return node.stat();
         }
         throw exceptionFor(seen);
     }
 
-    static Directory directory(Seen seen) {
+    static Directory toDirectory(Seen seen) {
         if (seen instanceof Seen.Listing listing) {
             return listing.directory();
         }
@@ -203,7 +203,8 @@ public final class Nodes {
     }
 
     private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> converter) {
-        // Look up the name as it is first. If it contains the cell's real name, it need not be parsed.
+        // Try the cache before parsing the name. That finds the entry if the name has the cell's real name instead of
+        // {@code local}.
         Seen known = reads.copy(name, part);
         if (known != null) {
             return convertCached(known, converter);
@@ -236,15 +237,15 @@ public final class Nodes {
         return withParsedName(name, node -> session.call(call.apply(node.path())));
     }
 
-    private void drop(WriteScope scope) {
+    private void dropFromCache(WriteScope scope) {
         if (cache != null) {
             cache.drop(scope);
             reads.overtaken(scope::covers);
         }
     }
 
-    private void dropAll() {
-        drop(WriteScope.EVERYTHING);
+    private void clearCache() {
+        dropFromCache(WriteScope.EVERYTHING);
     }
 
     /** A handle that is being opened. */
@@ -261,12 +262,12 @@ public final class Nodes {
 
         Future<Handle> start() {
             events.opening();
-            ApiCall<NodeApi.OpenedHandle> open = options.opening(name.path());
+            ApiCall<NodeApi.OpenedHandle> open = options.toOpenHandleCall(name.path());
             session.call(open)
                     .future()
                     .onComplete((answer, failure) -> loop.execute(() -> {
                         if (answer != null) {
-                            opened(answer);
+                            onHandleOpened(answer);
                             return;
                         }
                         events.notOpened();
@@ -289,15 +290,15 @@ public final class Nodes {
                     .future()
                     .onSuccess(answer -> loop.execute(() -> {
                         events.opening();
-                        opened(answer);
+                        onHandleOpened(answer);
                     }))
                     .recover(failure -> Finality.of(failure) == Finality.REFUSED
                             ? Future.succeededFuture()
                             : Future.failedFuture(failure));
         }
 
-        private void opened(NodeApi.OpenedHandle answer) {
-            handles.put(answer.handle(), name);
+        private void onHandleOpened(NodeApi.OpenedHandle answer) {
+            nodeNamesByHandleId.put(answer.handle(), name);
             Handle handle = new Handle(Nodes.this, name, answer.handle(), options, answer.created(), answer.stat());
             if (promise.future().isComplete()) {
                 events.notOpened();
@@ -316,12 +317,12 @@ public final class Nodes {
     private final class SessionWatcher implements SessionListener {
         @Override
         public void jeopardy(Session from) {
-            dropAll();
+            clearCache();
         }
 
         @Override
         public void expired(Session from, SessionExpiredException reason) {
-            dropAll();
+            clearCache();
             if (cache != null) {
                 ClientCaches.of(session.client()).ended(cache);
             }
@@ -335,7 +336,7 @@ public final class Nodes {
                         cache.invalidated(event.name());
                         reads.overtaken(name -> name.path().equals(event.name()));
                     }
-                    case "leader-changed", "events-dropped" -> dropAll();
+                    case "leader-changed", "events-dropped" -> clearCache();
                     default -> {}
                 }
             }

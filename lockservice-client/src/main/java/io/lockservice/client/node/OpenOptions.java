@@ -93,7 +93,7 @@ public record OpenOptions(
         return new OpenOptions(modes, events, listener, create, value);
     }
 
-    ApiCall<NodeApi.OpenedHandle> opening(String name) {
+    ApiCall<NodeApi.OpenedHandle> toOpenHandleCall(String name) {
         return NodeApi.openHandle(
                 name,
                 modes.stream().sorted().map(HandleMode::label).toList(),

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The address of a service instance and its description. Immutable.
+ * The address, port, tags, metadata and weight of a service instance. Immutable.
  *
  * @param address an IP address or a host name, without a port: {@code 10.1.2.3}, {@code ::1}, {@code host.example}
  * @param port 1 to 65,535

@@ -55,10 +55,10 @@ public final class NameRegistry implements AutoCloseable {
     private final Map<String, Registration> registrations = new LinkedHashMap<>();
     private final Map<String, Registration> endingRegistrations = new LinkedHashMap<>();
 
-    /** The services in which this registry has instances, as of the latest check. */
+    /** A cache of each service in which this registry has registered an instance. The periodic check compares the registrations with it. */
     private final Map<String, ServiceCache> checkedServices = new HashMap<>();
 
-    private final Supplier<Future<Void>> closer = this::shutdown;
+    private final Supplier<Future<Void>> clientCloseHook = this::shutdown;
     private boolean isChecking;
     private volatile boolean closed;
 
@@ -75,7 +75,7 @@ public final class NameRegistry implements AutoCloseable {
                 registrations().forEach(each -> each.onSessionEnded(ended, reason));
             }
         });
-        client.addCloser(closer);
+        client.addCloser(clientCloseHook);
         ClientRegistries.of(client).opened(this);
     }
 
@@ -114,7 +114,7 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Same as {@link #register(String, String, Instance)}, with a first status. An instance that begins as down or draining is
+     * Same as {@link #register(String, String, Instance)}, with an initial {@link Health}. An instance that begins as down or draining is
      * not found before {@link Registration#report} says that it is up.
      */
     public Registration register(String service, String id, Instance instance, Health health) {
@@ -122,7 +122,7 @@ public final class NameRegistry implements AutoCloseable {
         InstanceJson.check(id);
         Registration registration = new Registration(this, client, sessions, new Entry(service, id), instance, health);
         synchronized (registrations) {
-            registration.follow(endingRegistrations.get(registration.key()));
+            registration.startAfterRemovalOf(endingRegistrations.get(registration.key()));
             if (closed || registrations.putIfAbsent(registration.key(), registration) != null) {
                 throw new IllegalStateException(
                         closed ? "this registry is closed" : service + "/" + id + " is registered here already");
@@ -130,7 +130,7 @@ public final class NameRegistry implements AutoCloseable {
         }
         loop.execute(() -> {
             registration.begin();
-            checkLater();
+            scheduleRegistrationCheck();
         });
         return registration;
     }
@@ -167,7 +167,7 @@ public final class NameRegistry implements AutoCloseable {
                         "this registry can keep at most " + maxServices
                                 + " services up to date; close some, or allow more"));
             }
-            begin(unknown);
+            startResolving(unknown);
             Map<String, Future<Service>> all = new LinkedHashMap<>();
             for (String name : wanted) {
                 Service known = services.get(name);
@@ -219,7 +219,7 @@ public final class NameRegistry implements AutoCloseable {
             endingRegistrations.clear();
         }
         return loop.call(() -> {
-            client.removeCloser(closer);
+            client.removeCloser(clientCloseHook);
             ClientRegistries.of(client).closed(this);
             Future<Void> sessionClosed = sessions.close();
             all.forEach(each -> each.stop(sessionClosed));
@@ -228,7 +228,10 @@ public final class NameRegistry implements AutoCloseable {
         });
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop, it starts the shutdown and returns at
+     * once.
+     */
     @Override
     public void close() {
         closed = true;
@@ -255,7 +258,7 @@ public final class NameRegistry implements AutoCloseable {
         }
     }
 
-    void gone(Registration registration) {
+    void onEntryRemoved(Registration registration) {
         synchronized (registrations) {
             endingRegistrations.remove(registration.key(), registration);
         }
@@ -272,7 +275,7 @@ public final class NameRegistry implements AutoCloseable {
      * Starts to resolve these services. Puts as many names into one request as a URL of reasonable length holds. A name with a comma needs
      * its own request, since commas separate the names.
      */
-    private void begin(List<String> names) {
+    private void startResolving(List<String> names) {
         List<String> batch = new ArrayList<>();
         int chars = 0;
         for (String name : names) {
@@ -283,16 +286,16 @@ public final class NameRegistry implements AutoCloseable {
             }
             chars += PercentText.encode(name).length() + 1;
             if (chars > MAX_BATCH_CHARS && !batch.isEmpty()) {
-                begin(batch, names);
+                startResolving(batch, names);
                 batch = new ArrayList<>();
                 chars = PercentText.encode(name).length() + 1;
             }
             batch.add(name);
         }
-        begin(batch, names);
+        startResolving(batch, names);
     }
 
-    private void begin(List<String> batch, List<String> allNames) {
+    private void startResolving(List<String> batch, List<String> allNames) {
         if (batch.size() == 1 && allNames.size() == 1) {
             String name = batch.get(0);
             trackResolution(name, new Service(this, client, name).start());
@@ -316,11 +319,12 @@ public final class NameRegistry implements AutoCloseable {
                 ServiceApi.Several all = read.result().value();
                 List<ServiceApi.Instance> instances = all.services().get(name);
                 if (instances == null) {
-                    // The cell strips the spaces around each name of a list.
+                    // The reply lacks a name that has spaces around it, because the cell strips them in a list. Ask for
+                    // this service alone.
                     return loop.call(() -> new Service(this, client, name).start());
                 }
                 Service service = new Service(this, client, name);
-                service.begin(read.result().response(), instances, all.revision(), sentNanos);
+                service.startWithInstances(read.result().response(), instances, all.revision(), sentNanos);
                 return Future.succeededFuture(service);
             }));
         }
@@ -344,10 +348,10 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Compares the registrations with the cell every 10 s. A valid lease does not show that an operator deleted an entry, or
-     * that a second program with the same client name took it over.
+     * Schedules the next comparison of the registrations with the cell, in 10 s. An entry can be lost while the session is alive: an
+     * operator may delete it, or a second program with the same client name may take it over.
      */
-    private void checkLater() {
+    private void scheduleRegistrationCheck() {
         if (isChecking || closed) {
             return;
         }
@@ -357,18 +361,19 @@ public final class NameRegistry implements AutoCloseable {
             Set<String> names = new LinkedHashSet<>();
             all.forEach(each -> names.add(each.service()));
             checkedServices.keySet().retainAll(names);
-            List<Future<Void>> checks = names.stream().map(this::check).toList();
+            List<Future<Void>> checks =
+                    names.stream().map(this::checkRegistrationsOf).toList();
             Future.join(checks)
                     .onComplete((done, failure) -> loop.execute(() -> {
                         isChecking = false;
                         if (!registrations().isEmpty()) {
-                            checkLater();
+                            scheduleRegistrationCheck();
                         }
                     }));
         });
     }
 
-    private Future<Void> check(String service) {
+    private Future<Void> checkRegistrationsOf(String service) {
         Map<Registration, Long> asked = new LinkedHashMap<>();
         registrations().stream()
                 .filter(each -> each.service().equals(service))
@@ -376,7 +381,7 @@ public final class NameRegistry implements AutoCloseable {
         // Read instances of any status, because one that is down or drained has not been deleted.
         ServiceCache copy = checkedServices.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
         return copy.update(0).map(change -> {
-            asked.forEach((each, changeCount) -> each.compare(changeCount, copy.instance(each.id())));
+            asked.forEach((each, changeCount) -> each.compareWithCell(changeCount, copy.instance(each.id())));
             return null;
         });
     }

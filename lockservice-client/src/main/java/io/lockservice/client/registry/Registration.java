@@ -33,13 +33,14 @@ import org.jspecify.annotations.Nullable;
  * An instance that this program keeps registered. It is registered again if the session expires or the entry is deleted, and updated after
  * {@link #update} and {@link #report}. Thread-safe. Futures complete as {@link LockServiceClient} describes.
  *
- * <p>Only one request is in flight at a time. If its outcome is unknown, it is settled before the next one, so that a delayed old request
- * cannot overwrite a newer one.
+ * <p>Only one request is in flight at a time. If its outcome is unknown, it is repeated until the outcome is known, so that a delayed old
+ * request cannot overwrite a newer one.
  *
  * <p>The registry notices within 10 s that the entry was deleted, or taken by a program with the same client name. In the latter case it
- * waits until that entry is gone. If another client has the entry, or the instance is invalid, it retries with pauses of up to 5 s. If a
- * full cell refuses an update, it sends the status alone, unless that would mark a moved instance as up at its old address. The future
- * still waits for the update.
+ * waits until that entry is gone. If another client has the entry, or the instance is invalid, it retries with pauses of up to 5 s.
+ *
+ * <p>If a full cell refuses a new {@link Instance}, the registry still sends changes of the {@link Health}. But it never reports an
+ * instance as up at an address that the instance has left. The caller's future completes only when both are stored.
  *
  * <table>
  * <caption>States of a registration</caption>
@@ -81,27 +82,32 @@ public final class Registration {
     private final List<Promise<Void>> waitingCallers = new ArrayList<>();
     private final Promise<Void> entryRemoved = Promise.promise();
 
-    /** What {@link #deregister} returns. Unlike {@link #markGone}, it may fail while the client goes on trying. */
+    /** The result of {@link #deregister}. Unlike {@link #entryRemoved}, it may fail while the client still retries the deletion. */
     private final Promise<Void> deregisterResult = Promise.promise();
 
     private Content wantedContent;
     private volatile @Nullable StoredEntry storedEntry;
 
-    /** The content for which the entry was deleted, because the cell is too old to store a status other than up; otherwise null. */
+    /**
+     * An older cell cannot store that an instance is down or draining, so the client deletes the entry instead. This is the {@link Content}
+     * that such a deletion stands for; otherwise null.
+     */
     private @Nullable Content withdrawnContent;
 
-    /** Whether the cell has refused a description, for a quota for example, and has stored no new one since. */
+    /**
+     * Whether the cell has refused the last update of the {@link Instance}, for example because of a quota. Reset when an update is stored.
+     */
     private boolean isUpdateRefused;
 
-    private @Nullable Attempt unsettledAttempt;
-    private Loop.@Nullable Timer timer;
+    private @Nullable Attempt attemptWithUnknownOutcome;
+    private Loop.@Nullable Timer retryTimer;
     private State state = State.NEW;
     private Future<Void> predecessorRemoved = Future.succeededFuture();
     private @Nullable LockServiceException lastRefusal;
     private int failures;
     private long changeCount;
 
-    /** The content of a registry entry: the instance's address and description, and its health. */
+    /** What this program stores in its entry of the service registry: an {@link Instance} and its {@link Health}. */
     private record Content(Instance instance, Health health) {}
 
     /** What the cell has stored for this registration. */
@@ -156,12 +162,12 @@ public final class Registration {
     public Future<Void> registered() {
         return loop.call(() -> {
             StoredEntry current = storedEntry;
-            if (!isWanted()) {
+            if (!shouldStayRegistered()) {
                 return Future.failedFuture(cancelledException());
             }
             if (wantedContent.equals(current == null ? withdrawnContent : current.content())
                     && state == State.IDLE
-                    && unsettledAttempt == null) {
+                    && attemptWithUnknownOutcome == null) {
                 return Future.succeededFuture();
             }
             Promise<Void> promise = Promise.promise();
@@ -170,22 +176,26 @@ public final class Registration {
         });
     }
 
-    /** Replaces the registered address and description, also for later registrations. Completes like {@link #registered()}. */
+    /**
+     * Replaces the registered {@link Instance}. The client also uses the new value whenever it has to register again. Completes like
+     * {@link #registered()}.
+     */
     public Future<Void> update(Instance instance) {
-        return change(before -> new Content(instance, before.health()));
+        return changeWantedContent(before -> new Content(instance, before.health()));
     }
 
     /**
-     * Reports whether the instance should get traffic, also for later registrations. Completes like {@link #registered()}. An operator's drain takes precedence.
+     * Reports whether the instance should get traffic. The client also uses this {@link Health} whenever it has to register again.
+     * Completes like {@link #registered()}. An operator's drain takes precedence.
      *
-     * <p>An older cell has no statuses, and neither has one whose upgrade is not finished. There, the instance is deregistered
-     * while it is not up.
+     * <p>A cell of an older release cannot store a health status, nor can one whose upgrade is not finished. In such a cell, the instance
+     * is deregistered while it is not up.
      */
     public Future<Void> report(Health health) {
-        return change(before -> new Content(before.instance(), health));
+        return changeWantedContent(before -> new Content(before.instance(), health));
     }
 
-    private Future<Void> change(UnaryOperator<Content> action) {
+    private Future<Void> changeWantedContent(UnaryOperator<Content> action) {
         loop.execute(() -> {
             wantedContent = action.apply(wantedContent);
             lastRefusal = null;
@@ -196,20 +206,20 @@ public final class Registration {
     }
 
     /**
-     * Deregisters the instance. Completes when the cell no longer has this registration. An entry that another session has
-     * registered in the meantime is kept. Fails if the cell still refuses the deletion at the deadline of a call, but the
-     * deletion is retried as long as the session lives.
+     * Deregisters the instance. Completes when the cell no longer has this registration. An entry that another session has registered in
+     * the meantime is kept. Fails if the cell still refuses the deletion at the deadline of a call, but the client then keeps retrying as
+     * long as the session lives.
      */
     public Future<Void> deregister() {
         registry.forget(this);
         return loop.call(() -> {
-            if (isWanted()) {
+            if (shouldStayRegistered()) {
                 boolean isUnderWay = state == State.NEW || state == State.SENDING;
                 state = State.SETTLING;
                 cancelTimer();
-                giveUpWaiting();
+                cancelWaitingCallers();
                 if (!isUnderWay) {
-                    advance();
+                    sendNextRequest();
                 }
             }
             return deregisterResult.future();
@@ -249,15 +259,15 @@ public final class Registration {
     }
 
     /**
-     * Starts after {@code before}, an earlier registration of the same instance, has been removed. Otherwise its delete could
-     * remove the new entry.
+     * Makes this registration wait until {@code before}, an earlier registration of the same instance, has been removed. Otherwise that
+     * removal could delete the new entry.
      */
-    void follow(@Nullable Registration before) {
+    void startAfterRemovalOf(@Nullable Registration before) {
         predecessorRemoved = before == null ? Future.succeededFuture() : before.entryRemoved.future();
     }
 
     void begin() {
-        predecessorRemoved.onComplete(ignored -> loop.execute(this::advanceUnlessGone));
+        predecessorRemoved.onComplete(ignored -> loop.execute(this::sendNextRequestUnlessGone));
     }
 
     /** Ends this registration together with the registry. Closing the registry's session deletes the entry. */
@@ -265,12 +275,12 @@ public final class Registration {
         state = State.GONE;
         storedEntry = null;
         cancelTimer();
-        giveUpWaiting();
+        cancelWaitingCallers();
         entryRemoved.tryComplete();
         sessionClosed.onComplete(deregisterResult::tryComplete, deregisterResult::tryFail);
     }
 
-    /** Counts changes of this registration. {@link #compare} ignores a response to a query sent before the latest change. */
+    /** Counts changes of this registration. {@link #compareWithCell} ignores a response to a query sent before the latest change. */
     long changeCount() {
         return changeCount;
     }
@@ -278,7 +288,7 @@ public final class Registration {
     void onSessionEnded(Session ended, SessionExpiredException reason) {
         StoredEntry current = storedEntry;
         if (current != null && current.session() == ended) {
-            lose(reason);
+            markEntryLost(reason);
             sendIfIdle();
         }
     }
@@ -287,7 +297,7 @@ public final class Registration {
      * Compares this registration with its entry in the cell, if there is one. {@code changeCountAtQuery} is the value of {@link #changeCount} when
      * the query was sent.
      */
-    void compare(long changeCountAtQuery, @Nullable ServiceInstance entryInCell) {
+    void compareWithCell(long changeCountAtQuery, @Nullable ServiceInstance entryInCell) {
         if (changeCountAtQuery != changeCount || (state != State.IDLE && state != State.TAKEN)) {
             return;
         }
@@ -296,7 +306,7 @@ public final class Registration {
             state = State.IDLE;
             sendIfIdle();
         } else if (current != null && entryInCell == null) {
-            lose(new LockServiceException("registration-lost", entry + " was deleted by someone else"));
+            markEntryLost(new LockServiceException("registration-lost", entry + " was deleted by someone else"));
             sendIfIdle();
         } else if (current != null
                 && entryInCell != null
@@ -305,14 +315,15 @@ public final class Registration {
             // from each other forever.
             state = State.TAKEN;
             cancelTimer();
-            lose(new InstanceTakenException(
+            markEntryLost(new InstanceTakenException(
                     entry + " was taken over by session " + entryInCell.session()
                             + " with the same client name; it is registered again when that session has ended",
                     entryInCell.session()));
-        } else if (current != null && entryInCell != null && differs(entryInCell, current.content())) {
+        } else if (current != null && entryInCell != null && differsFromStored(entryInCell, current.content())) {
             sendIfIdle();
         } else if (withdrawnContent != null) {
-            // Try to register again, because the cell may have been upgraded and now store statuses.
+            // The entry was deleted because the cell could not store a health status. Register again, in case the cell
+            // has been upgraded.
             sendIfIdle();
         }
     }
@@ -321,52 +332,52 @@ public final class Registration {
      * Whether the entry in the cell differs from what this program has stored. A draining status is ignored, because an operator's drain
      * hides the reported status.
      */
-    private static boolean differs(ServiceInstance entryInCell, Content stored) {
+    private static boolean differsFromStored(ServiceInstance entryInCell, Content stored) {
         return !entryInCell.instance().equals(stored.instance())
                 || (entryInCell.health().status() != Health.Status.DRAINING
                         && !entryInCell.health().equals(stored.health()));
     }
 
-    private boolean isWanted() {
+    private boolean shouldStayRegistered() {
         return state != State.SETTLING && state != State.LEAVING && state != State.GONE;
     }
 
     /** Sends the registration now if it is idle. Does nothing in any other state. */
     private void sendIfIdle() {
         if (state == State.IDLE) {
-            advance();
+            sendNextRequest();
         }
     }
 
     /** Continues with the next request, unless the registration has ended. No request may be in flight. */
-    private void advanceUnlessGone() {
+    private void sendNextRequestUnlessGone() {
         if (state != State.GONE) {
-            advance();
+            sendNextRequest();
         }
     }
 
-    private void advance() {
+    private void sendNextRequest() {
         cancelTimer();
-        Attempt open = unsettledAttempt;
+        Attempt open = attemptWithUnknownOutcome;
         if (open != null && open.session().state() != Session.State.EXPIRED) {
             markSending();
             send(open);
             return;
         }
         // A request of a session that has ended can no longer take effect.
-        unsettledAttempt = null;
+        attemptWithUnknownOutcome = null;
         if (state == State.SETTLING) {
-            leave();
+            removeEntry();
             return;
         }
         markSending();
         sessions.current().onComplete((session, failure) -> {
             if (state != State.SENDING) {
-                advanceUnlessGone();
+                sendNextRequestUnlessGone();
             } else if (failure != null) {
-                failed(failure);
+                onRequestFailed(failure);
             } else {
-                Content next = toSend();
+                Content next = contentToSend();
                 send(new Attempt(
                         session, next, InstanceJson.register(service(), id(), next.instance(), next.health())));
             }
@@ -374,10 +385,12 @@ public final class Registration {
     }
 
     /**
-     * Returns the content to send next. After a refused update, a new status is sent with the old description, because even a full cell
-     * accepts that. The exception is an instance that has moved, which must not become up at its old address.
+     * Returns the {@link Content} to send next, which is normally {@link #wantedContent}.
+     *
+     * <p>If the cell has refused the new {@link Instance}, a changed {@link Health} is sent with the old instance, because even a full cell
+     * accepts that. This is not done if it would report the instance as up at an address that it has left.
      */
-    private Content toSend() {
+    private Content contentToSend() {
         StoredEntry current = storedEntry;
         if (current == null
                 || !isUpdateRefused
@@ -399,18 +412,18 @@ public final class Registration {
                 .execute(attempt.operation())
                 .onComplete((response, failure) -> loop.execute(() -> {
                     if (failure != null && !attempt.content().health().isUp() && InstanceJson.lacksStatuses(failure)) {
-                        withdraw(attempt.content());
+                        deleteEntryWhileNotUp(attempt.content());
                         return;
                     }
                     withdrawnContent = null;
                     if (failure instanceof OutcomeUnknownException unknown) {
-                        unsettledAttempt = attempt.withKey(unknown.idempotencyKey());
+                        attemptWithUnknownOutcome = attempt.withKey(unknown.idempotencyKey());
                     } else if (failure == null || Finality.of(failure).settles()) {
-                        unsettledAttempt = null;
+                        attemptWithUnknownOutcome = null;
                     }
                     if (failure != null) {
                         isUpdateRefused |= Finality.of(failure) != Finality.UNANSWERED;
-                        failed(failure);
+                        onRequestFailed(failure);
                     } else {
                         onStored(attempt);
                     }
@@ -418,9 +431,10 @@ public final class Registration {
     }
 
     /** Deletes the entry, because the cell cannot store that the instance is not up. */
-    private void withdraw(Content content) {
-        // No outcome is open, because a cell without statuses has refused all earlier attempts too.
-        unsettledAttempt = null;
+    private void deleteEntryWhileNotUp(Content content) {
+        // No earlier attempt of this request can take effect, because a cell that cannot store a health status refuses
+        // them all.
+        attemptWithUnknownOutcome = null;
         StoredEntry previous = storedEntry;
         storedEntry = null;
         Future<Void> deleted =
@@ -430,7 +444,7 @@ public final class Registration {
             changeCount++;
             lastRefusal = null;
             withdrawnContent = content;
-            finishOrContinue(content);
+            finishOrSendNewerContent(content);
         });
     }
 
@@ -439,7 +453,7 @@ public final class Registration {
         changeCount++;
         lastRefusal = null;
         if (state == State.GONE || attempt.session().state() == Session.State.EXPIRED) {
-            advanceUnlessGone();
+            sendNextRequestUnlessGone();
             return;
         }
         StoredEntry before = storedEntry;
@@ -451,26 +465,28 @@ public final class Registration {
         if (before == null) {
             listeners.tellAll(listener -> listener.registered(this));
         }
-        finishOrContinue(attempt.content());
+        finishOrSendNewerContent(attempt.content());
     }
 
-    private void finishOrContinue(Content content) {
+    private void finishOrSendNewerContent(Content content) {
         if (state == State.SENDING && content.equals(wantedContent)) {
             state = State.IDLE;
             completeCallers(Promise::tryComplete);
         } else {
-            advanceUnlessGone();
+            sendNextRequestUnlessGone();
         }
     }
 
-    /** Completes the futures that callers have. A handler may make another call, which adds its future to the emptied list. */
+    /**
+     * Completes the futures of all waiting callers. The list is emptied first, because a handler may call this registration and add to it.
+     */
     private void completeCallers(Consumer<Promise<Void>> action) {
         List<Promise<Void>> all = List.copyOf(waitingCallers);
         waitingCallers.clear();
         all.forEach(action);
     }
 
-    private void failed(Throwable failure) {
+    private void onRequestFailed(Throwable failure) {
         changeCount++;
         if (state == State.GONE) {
             return;
@@ -480,23 +496,23 @@ public final class Registration {
         if (failure instanceof LockServiceException refusal
                 && Finality.of(refusal) != Finality.UNANSWERED
                 && !(refusal instanceof SessionExpiredException)) {
-            refused(refusal);
+            onRefused(refusal);
         }
-        if (state == State.SETTLING && unsettledAttempt == null) {
-            leave();
+        if (state == State.SETTLING && attemptWithUnknownOutcome == null) {
+            removeEntry();
         } else if (state != State.GONE && !Problems.isCode(failure, Finality.CLIENT_CLOSED)) {
             state = state == State.SENDING ? State.IDLE : state;
-            timer = loop.after(backoff.delayMs(failures), this::advance);
+            retryTimer = loop.after(backoff.delayMs(failures), this::sendNextRequest);
         }
     }
 
-    private void refused(LockServiceException refusal) {
+    private void onRefused(LockServiceException refusal) {
         LockServiceException reason = refusal;
         if (Problems.isCode(refusal, ProblemCode.NODE_EXISTS)) {
             reason = new InstanceTakenException(
                     refusal.detail(), Refusal.of(refusal).owner());
             if (storedEntry != null) {
-                lose(reason);
+                markEntryLost(reason);
             }
         }
         LockServiceException before = lastRefusal;
@@ -507,7 +523,7 @@ public final class Registration {
         }
     }
 
-    private void leave() {
+    private void removeEntry() {
         StoredEntry previous = storedEntry;
         storedEntry = null;
         state = State.LEAVING;
@@ -530,7 +546,8 @@ public final class Registration {
      */
     private Future<?> deleteIfOwn(Session session) {
         if (session.state() == Session.State.EXPIRED) {
-            // If the registry has closed the session, its end may still be in flight.
+            // The entry is deleted with its session. If the registry has just closed the session, wait until the cell
+            // has confirmed that.
             return session.shutdown();
         }
         return client.call(NodeApi.getStat(InstanceJson.file(service(), id())))
@@ -546,20 +563,20 @@ public final class Registration {
     private void markGone() {
         state = State.GONE;
         listeners.clear();
-        registry.gone(this);
+        registry.onEntryRemoved(this);
         entryRemoved.tryComplete();
         deregisterResult.tryComplete();
     }
 
-    private void lose(LockServiceException reason) {
+    private void markEntryLost(LockServiceException reason) {
         storedEntry = null;
         changeCount++;
-        if (isWanted()) {
+        if (shouldStayRegistered()) {
             listeners.tellAll(listener -> listener.lost(this, reason));
         }
     }
 
-    private void giveUpWaiting() {
+    private void cancelWaitingCallers() {
         completeCallers(promise -> promise.tryFail(cancelledException()));
     }
 
@@ -568,9 +585,9 @@ public final class Registration {
     }
 
     private void cancelTimer() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
+        if (retryTimer != null) {
+            retryTimer.cancel();
+            retryTimer = null;
         }
     }
 }

@@ -26,7 +26,7 @@ public final class Service implements AutoCloseable {
     private static final long POLL_MS = 20_000;
 
     /** Minimum time between two polls, so that a service that changes constantly is not queried for every single change. */
-    private static final long MIN_GAP_MS = 100;
+    private static final long MIN_POLL_INTERVAL_MS = 100;
 
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 5_000;
@@ -162,7 +162,7 @@ public final class Service implements AutoCloseable {
     }
 
     /** Stores the first instances of the service, which were read from {@code response}, and starts polling. */
-    void begin(Response response, List<ServiceApi.Instance> list, long revision, long nanos) {
+    void startWithInstances(Response response, List<ServiceApi.Instance> list, long revision, long nanos) {
         loop.execute(() -> {
             applyChange(cache.replace(response, list, revision), nanos);
             poll();
@@ -198,7 +198,7 @@ public final class Service implements AutoCloseable {
         // response much later.
         long waitedNanos = Math.min(clockNanos() - sentNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
         applyChange(change, sentNanos + waitedNanos);
-        long gapMs = MIN_GAP_MS - TimeUnit.NANOSECONDS.toMillis(clockNanos() - sentNanos);
+        long gapMs = MIN_POLL_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(clockNanos() - sentNanos);
         if (gapMs > 0) {
             loop.after(gapMs, this::poll);
         } else {
@@ -216,7 +216,7 @@ public final class Service implements AutoCloseable {
 
     private void applyChange(ServiceChange change, long nanos) {
         confirmedNanos = nanos;
-        if (!change.isNothing()) {
+        if (!change.hasNoChanges()) {
             instances = change.instances();
             listeners.tellAll(listener -> listener.changed(change));
         }

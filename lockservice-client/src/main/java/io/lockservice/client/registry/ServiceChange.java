@@ -36,7 +36,7 @@ public record ServiceChange(
         return new ServiceChange(after, List.copyOf(added), List.copyOf(left.values()), List.copyOf(updated));
     }
 
-    boolean isNothing() {
+    boolean hasNoChanges() {
         return added.isEmpty() && removed.isEmpty() && updated.isEmpty();
     }
 }

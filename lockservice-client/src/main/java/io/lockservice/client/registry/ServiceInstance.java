@@ -8,9 +8,9 @@ import java.util.Map;
  *
  * @param service the name of the service
  * @param id the id of the instance, unique in its service
- * @param instance its address and description
- * @param session the session that registered it, or empty if the entry was written as an ordinary file; a different one
- *     after the instance was registered again
+ * @param instance its address, port, tags, metadata and weight
+ * @param session the session that registered it, or empty if the entry was written as an ordinary file; a different one after the instance
+ *     was registered again
  * @param health always up in a {@link Service}
  */
 public record ServiceInstance(String service, String id, Instance instance, String session, Health health) {

@@ -92,7 +92,7 @@ final class ClientHold implements Hold, Resource {
         if (taker != null && calls.waitsForClose(taker)) {
             return Future.succeededFuture();
         }
-        session.protect(stopped);
+        session.keepLocksUntil(stopped);
         return taker != null && taker.isAlive()
                 ? stopped
                 : calls.loop.within(TimeUnit.NANOSECONDS.toMillis(marginNanos), stopped);

@@ -1,8 +1,8 @@
 /**
  * Implements {@link io.lockservice.LockService} with this client's recipes. It has no lease and no retry policy of its own.
  *
- * <p>Older programs run without the jar of that interface. So no other package may use {@code io.lockservice}, and only Stork's adapter
- * uses this package, in a configuration that older programs cannot have.
+ * <p>Programs that were built for an earlier release lack the jar of that interface. So no other package may use the package
+ * {@code io.lockservice}. Only Stork's adapter calls this package, and only in a configuration that earlier releases did not allow.
  */
 @NullMarked
 package io.lockservice.client.service;

@@ -18,9 +18,10 @@ public interface ShardOwner {
     void acquired(int shard, Leadership leadership) throws Exception;
 
     /**
-     * Called when this program must stop working on the shard. Unless the shard's lock is already lost, the next owner waits until this
-     * method has returned, but at most for what was left of the lease when the ownership ended. Called once for each call of
-     * {@link #acquired}, after that has returned.
+     * Called when this program must stop working on the shard: once for each call of {@link #acquired}, after that has returned.
+     *
+     * <p>The next owner waits until this method has returned, but at most for what was left of the lease when the ownership ended. If the
+     * shard's lock is already lost, the next owner does not wait.
      *
      * @throws Exception is logged, and the shard is handed over anyway
      */

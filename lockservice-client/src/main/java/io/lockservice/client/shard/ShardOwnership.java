@@ -57,7 +57,7 @@ public final class ShardOwnership implements AutoCloseable {
     public static ShardOwnership join(
             LockServiceClient client, String directory, int shards, ShardOwner owner, ShardOptions options) {
         checkShards(shards);
-        Layout layout = layout(directory);
+        Layout layout = layoutOf(directory);
         Checked.nodeName("a member", layout.members() + "/" + options.id());
         client.checkOpen();
         Elections elections = new Elections(layout, options.election(), owner);
@@ -66,7 +66,7 @@ public final class ShardOwnership implements AutoCloseable {
 
     /** Asks the cell who owns a shard; empty if nobody does at the moment. The caller need not be a member. */
     public static Future<Optional<Leader>> ownerOf(LockServiceClient client, String directory, int shard) {
-        return LeaderElection.currentLeader(client, layout(directory).lock(shard));
+        return LeaderElection.currentLeader(client, layoutOf(directory).lock(shard));
     }
 
     /** The shard of a key: the CRC-32 of its UTF-8 bytes modulo {@code shards}, which any language can compute. */
@@ -99,8 +99,8 @@ public final class ShardOwnership implements AutoCloseable {
     /**
      * Changes this member's weight, 0 to 65,535. Keeps trying while the cell does not answer.
      *
-     * @return completes when the plan has the new weight, and this program has stopped on the shards that it gives up. Do not
-     *     wait for that in a method of {@link ShardOwner}
+     * @return completes when the shards are assigned by the new weight, and this program has stopped working on the shards that it gives
+     *     up. Do not wait for that in a method of {@link ShardOwner}
      */
     public Future<Void> setWeight(int weight) {
         ShardOptions.checkWeight(weight);
@@ -117,13 +117,16 @@ public final class ShardOwnership implements AutoCloseable {
         return client.loop().call(member::leave);
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in the owner's methods. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in the owner's methods, it starts
+     * the shutdown and returns at once.
+     */
     @Override
     public void close() {
         client.closing().closeWithCallbacks("the ownership of the shards", member::leave);
     }
 
-    private static Layout layout(String directory) {
+    private static Layout layoutOf(String directory) {
         return new Layout(Checked.nodeName("a directory of shards", directory));
     }
 

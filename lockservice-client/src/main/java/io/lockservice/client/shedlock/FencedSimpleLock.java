@@ -42,8 +42,10 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     }
 
     /**
-     * Whether the lock is still held, which it is until its {@code lockAtMostFor} is over at the latest. False as well while an extended
-     * lock is not renewed in time. Judged by this program's clock, without a request; time during which the machine was suspended counts.
+     * Whether the lock is certainly still held. It is false once {@code lockAtMostFor} is over, and while the renewal of an extended lock
+     * is overdue.
+     *
+     * <p>The method sends no request. It uses this program's clock, and includes time during which the machine was suspended.
      */
     public boolean isHeld() {
         return hold.isHeld();
@@ -57,7 +59,7 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     @Override
     protected Optional<SimpleLock> doExtend(LockConfiguration newConfiguration) {
         long extendedNanos = provider.nanoTime();
-        return provider.extended(hold, newConfiguration)
+        return provider.tryExtend(hold, newConfiguration)
                 .map(extended -> new FencedSimpleLock(newConfiguration, provider, extended, extendedNanos));
     }
 }

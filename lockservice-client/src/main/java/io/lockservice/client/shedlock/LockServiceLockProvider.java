@@ -99,19 +99,19 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         String name = nameOf(configuration.getName());
         TimedHold.checkAtLeast(configuration, TimedHold.MAX_LEASE_MS);
         long startNanos = loop.nanoTime();
-        BlockingCall<Optional<TimedHold>> acquiring = begin(() -> awaitPreviousHold(name)
+        BlockingCall<Optional<TimedHold>> acquiring = startOnLoop(() -> awaitPreviousHold(name)
                 .compose(ignored ->
                         TimedHold.acquire(client, name, owner, configuration.getLockAtMostFor(), startNanos)));
         Optional<TimedHold> hold;
         try {
-            hold = result(acquiring);
+            hold = awaitResult(acquiring);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             // Release a lock that is granted late, because the interrupted caller will never unlock it.
             acquiring.abandon(late -> late.ifPresent(each -> each.release(startNanos)));
             throw new LockException("interrupted while acquiring " + name, e);
         }
-        hold.ifPresent(held -> remember(name, held));
+        hold.ifPresent(held -> trackHold(name, held));
         return hold.map(held -> new FencedSimpleLock(configuration, this, held, startNanos));
     }
 
@@ -125,7 +125,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
      * caller's task may itself have just failed. The release is retried, and at the latest the lock ends with its lease.
      */
     void unlock(TimedHold hold, long endNanos) {
-        BlockingCall<Void> releasing = begin(() -> hold.release(endNanos));
+        BlockingCall<Void> releasing = startOnLoop(() -> hold.release(endNanos));
         try {
             releasing.getUninterruptibly(UNLOCK_TIMEOUT_NANOS);
         } catch (TimeoutException | RuntimeException e) {
@@ -138,10 +138,10 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    Optional<TimedHold> extended(TimedHold hold, LockConfiguration newConfiguration) {
+    Optional<TimedHold> tryExtend(TimedHold hold, LockConfiguration newConfiguration) {
         TimedHold.checkAtLeast(newConfiguration, hold.leaseMs());
         try {
-            return result(begin(() -> hold.extend(newConfiguration.getLockAtMostFor())))
+            return awaitResult(startOnLoop(() -> hold.extend(newConfiguration.getLockAtMostFor())))
                     ? Optional.of(hold)
                     : Optional.empty();
         } catch (InterruptedException e) {
@@ -154,7 +154,10 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         return loop.nanoTime();
     }
 
-    /** Waits up to 1 s for the end of this program's own last hold if its time is over but the cell has not yet released it. */
+    /**
+     * Waits up to 1 s for the cell to release this program's previous hold of the lock. Completes at once if there is no such hold, or if
+     * its time is not over yet.
+     */
     private Future<Void> awaitPreviousHold(String name) {
         TimedHold last = holds.get(name);
         if (last == null || !last.isOver()) {
@@ -166,16 +169,16 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         return waited.future();
     }
 
-    private void remember(String name, TimedHold hold) {
+    private void trackHold(String name, TimedHold hold) {
         holds.put(name, hold);
         hold.onEnd(() -> holds.remove(name, hold));
     }
 
-    private <T> BlockingCall<T> begin(Supplier<Future<T>> work) {
+    private <T> BlockingCall<T> startOnLoop(Supplier<Future<T>> work) {
         return BlockingCall.begin(loop, work);
     }
 
-    private static <T> T result(BlockingCall<T> call) throws InterruptedException {
+    private static <T> T awaitResult(BlockingCall<T> call) throws InterruptedException {
         try {
             return call.get(Long.MAX_VALUE);
         } catch (TimeoutException | RuntimeException e) {

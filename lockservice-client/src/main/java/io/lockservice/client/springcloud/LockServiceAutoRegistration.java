@@ -12,13 +12,14 @@ import org.springframework.context.event.ContextStoppedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * Registers an application when its web server starts to listen, and deregisters it before the server stops. Follows Spring
- * Cloud's properties, events and lifecycle. A management server on a separate port is not registered.
+ * Registers an application when its web server starts to listen, and deregisters it before the server stops. Follows Spring Cloud's
+ * properties, events and lifecycle. A management server on a separate port is not registered.
  *
- * <p>Needs Spring Boot 4. Only the starter follows readiness and drains by itself. Without it, the application calls
- * {@code LockServiceServiceRegistry.report} to say whether it is ready.
+ * <p>Needs Spring Boot 4. Only the Spring Boot starter reports readiness and drains the instance automatically. Without the starter, the
+ * application calls {@code LockServiceServiceRegistry.report} to say whether it is ready.
  */
-// Deprecated, but there is no other way to pass the configuration or to learn the port.
+// This class uses deprecated methods of Spring Cloud, because there is no other way to pass the configuration or to
+// learn the port.
 @SuppressWarnings("deprecation")
 public final class LockServiceAutoRegistration extends AbstractAutoServiceRegistration<LockServiceRegistration> {
     private final AutoServiceRegistrationProperties properties;
@@ -83,7 +84,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
      * to a closed port.
      */
     @EventListener
-    void closing(ContextClosedEvent event) {
+    void onContextClosed(ContextClosedEvent event) {
         if (event.getApplicationContext() == getContext()) {
             stop();
         }
@@ -91,7 +92,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
 
     /** Deregisters the application when its context stops. A context that is only paused keeps its web server, and so stays registered. */
     @EventListener
-    void stopped(ContextStoppedEvent event) {
+    void onContextStopped(ContextStoppedEvent event) {
         if (event.getApplicationContext() == getContext() && !(event instanceof ContextPausedEvent)) {
             stop();
         }

@@ -78,7 +78,7 @@ public class LockServiceInstance implements ServiceInstance {
         return metadata;
     }
 
-    /** Whether both have the same service, id, address and description. */
+    /** Whether both have the same service name, id and {@link Instance}. */
     @Override
     public final boolean equals(@Nullable Object other) {
         return other instanceof LockServiceInstance that

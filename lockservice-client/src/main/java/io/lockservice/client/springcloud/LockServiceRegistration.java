@@ -14,7 +14,7 @@ public final class LockServiceRegistration extends LockServiceInstance implement
      *
      * @param service the name of the service
      * @param id the id of the instance, unique in its service; keep it the same across restarts of the program
-     * @param instance the address at which others reach it, and its description
+     * @param instance the address at which others reach it, with its tags, metadata and weight
      */
     public static LockServiceRegistration of(String service, String id, Instance instance) {
         return new LockServiceRegistration(service, id, instance);

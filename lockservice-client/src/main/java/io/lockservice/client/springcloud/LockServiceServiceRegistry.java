@@ -15,15 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Service registration for Spring Cloud, based on a {@link NameRegistry}. The registry registers an instance again whenever the
- * cell has lost it, until it is deregistered. So {@link #register} does not wait, and an application starts even while the cell
- * is unreachable.
+ * Service registration for Spring Cloud, based on a {@link NameRegistry}. The registry registers an instance again whenever the cell has
+ * lost it, until it is deregistered. So {@link #register} does not wait, and an application starts even while the cell is unreachable.
  *
- * <p>An instance is up if both its operator ({@link #setStatus}) and its application ({@link #report}) say so. {@code DOWN} is
- * the cell's status {@code down}, and {@code OUT_OF_SERVICE} is {@code draining}.
+ * <p>An instance is up if both its operator ({@link #setStatus}) and its application ({@link #report}) say so. {@code DOWN} is the cell's
+ * status {@code down}, and {@code OUT_OF_SERVICE} is {@code draining}.
  *
- * <p>Thread-safe. Methods that deregister an instance, or take it out of service, wait until the cell has done so, up to a limit,
- * and not at all on an event loop. After that the change continues in the background.
+ * <p>Thread-safe. Methods that deregister an instance, or take it out of service, wait until the cell has done so, up to a time limit. On
+ * an event loop they return at once. An unfinished change continues in the background.
  */
 public final class LockServiceServiceRegistry implements ServiceRegistry<LockServiceRegistration> {
     /** The status of an instance that other programs can find. */
@@ -62,7 +61,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         private final Registration registration;
         private Health operatorHealth = Health.UP;
 
-        /** Whether the cell has ever had the instance as up. */
+        /** Whether the cell has ever stored this instance with the status up. */
         private volatile boolean wasUp;
 
         Entry(Registration registration) {
@@ -92,12 +91,11 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Registers the instance, or updates its address and description if it is already registered. Returns at once.
-     * Null is ignored.
+     * Registers the instance, or updates its address, tags, metadata and weight if it is already registered. Returns at once. Null is
+     * ignored.
      *
      * @throws IllegalArgumentException if the service or instance id is not a valid name
-     * @throws IllegalStateException if other code has registered the instance with the same {@link NameRegistry}, or
-     *     that is closed
+     * @throws IllegalStateException if other code has registered the instance with the same {@link NameRegistry}, or that is closed
      */
     @Override
     public synchronized void register(@Nullable LockServiceRegistration registration) {
@@ -110,16 +108,16 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         Key key = Key.of(registration);
         Entry entry = entries.get(key);
         if (entry == null) {
-            entry = new Entry(
-                    registry.register(key.service(), key.id(), registration.instance(), health(key, operatorHealth)));
+            entry = new Entry(registry.register(
+                    key.service(), key.id(), registration.instance(), effectiveHealth(key, operatorHealth)));
             entries.put(key, entry);
-            noteIfUp(entry, health(key, operatorHealth));
+            recordWhenStoredAsUp(entry, effectiveHealth(key, operatorHealth));
         } else if (operatorHealth.isUp()) {
             entry.registration.update(registration.instance());
         }
         if (!operatorHealth.equals(entry.operatorHealth)) {
             entry.operatorHealth = operatorHealth;
-            send(key, entry);
+            sendHealth(key, entry);
         }
         return entry;
     }
@@ -130,7 +128,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         reportedHealth.compute(key, (same, before) -> health.isUp() ? null : health);
         Entry entry = entries.get(key);
         if (entry != null) {
-            send(key, entry);
+            sendHealth(key, entry);
         }
     }
 
@@ -151,17 +149,17 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         return entry != null && entry.wasUp;
     }
 
-    private Health health(Key key, Health operatorHealth) {
+    private Health effectiveHealth(Key key, Health operatorHealth) {
         return operatorHealth.isUp() ? reportedHealth.getOrDefault(key, Health.UP) : operatorHealth;
     }
 
-    private void send(Key key, Entry entry) {
-        Health health = health(key, entry.operatorHealth);
+    private void sendHealth(Key key, Entry entry) {
+        Health health = effectiveHealth(key, entry.operatorHealth);
         entry.registration.report(health);
-        noteIfUp(entry, health);
+        recordWhenStoredAsUp(entry, health);
     }
 
-    private static void noteIfUp(Entry entry, Health health) {
+    private static void recordWhenStoredAsUp(Entry entry, Health health) {
         if (health.isUp()) {
             entry.registration.registered().onSuccess(stored -> entry.wasUp = true);
         }
@@ -179,7 +177,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         }
         List<Registration> leaving = new ArrayList<>();
         synchronized (this) {
-            leave(entries.remove(Key.of(registration)), leaving);
+            startDeregistration(entries.remove(Key.of(registration)), leaving);
         }
         await(leaving);
     }
@@ -189,7 +187,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     public void close() {
         List<Registration> leaving = new ArrayList<>();
         synchronized (this) {
-            entries.values().forEach(each -> leave(each, leaving));
+            entries.values().forEach(each -> startDeregistration(each, leaving));
             entries.clear();
         }
         await(leaving);
@@ -221,15 +219,16 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <T> T getStatus(LockServiceRegistration registration) {
-        return (T) status(registration);
+        return (T) statusOf(registration);
     }
 
-    private synchronized String status(LockServiceRegistration registration) {
+    private synchronized String statusOf(LockServiceRegistration registration) {
         Entry known = entries.get(Key.of(registration));
         if (known == null) {
             return UNKNOWN;
         }
-        return switch (health(Key.of(registration), known.operatorHealth).status()) {
+        return switch (effectiveHealth(Key.of(registration), known.operatorHealth)
+                .status()) {
             case UP -> known.registration.isRegistered() ? UP : DOWN;
             case DOWN -> DOWN;
             case DRAINING -> OUT_OF_SERVICE;
@@ -240,7 +239,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
      * Starts to deregister. Call it with the monitor held, so that a new registration of the same instance comes later and
      * waits for the end of this one.
      */
-    private static void leave(@Nullable Entry entry, List<Registration> leaving) {
+    private static void startDeregistration(@Nullable Entry entry, List<Registration> leaving) {
         Registration held = entry == null ? null : entry.registration;
         if (held != null) {
             held.deregister();

@@ -43,14 +43,14 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
 
     @Override
     public String type() {
-        return ownType();
+        return loaderTypeName();
     }
 
     /**
-     * Returns this loader's type. The shaded client uses another type if the full client is present too, because Stork does not start with
-     * two loaders of one type.
+     * Returns the type name under which Stork knows this loader. The shaded client uses another type if the full client is present too,
+     * because Stork does not start with two loaders of one type.
      */
-    static String ownType() {
+    static String loaderTypeName() {
         return Shading.isBesideOriginal(LockServiceDiscoveryLoader.class.getName()) ? TYPE + "-shaded" : TYPE;
     }
 

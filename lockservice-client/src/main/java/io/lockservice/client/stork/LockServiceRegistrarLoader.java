@@ -28,7 +28,7 @@ public final class LockServiceRegistrarLoader implements ServiceRegistrarLoader<
 
     @Override
     public String type() {
-        return LockServiceDiscoveryLoader.ownType();
+        return LockServiceDiscoveryLoader.loaderTypeName();
     }
 
     /** Creates the registrar of one service. Throws an {@link IllegalArgumentException} if the configuration is invalid. */

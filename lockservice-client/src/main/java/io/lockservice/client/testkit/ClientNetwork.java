@@ -52,10 +52,10 @@ public final class ClientNetwork {
 
     /** Returns the URLs at which replicas are reached through this network, in the order of their ids. */
     public String[] urls() {
-        return proxies.values().stream().map(this::url).toArray(String[]::new);
+        return proxies.values().stream().map(this::urlOf).toArray(String[]::new);
     }
 
-    private String url(ReplicaProxy proxy) {
+    private String urlOf(ReplicaProxy proxy) {
         return HostPort.url(config.isHttps(), proxy.host(), proxy.port());
     }
 
@@ -64,7 +64,7 @@ public final class ClientNetwork {
      * LockServiceCell.Builder#secured secured} cell they have a certificate, and the principal is the network's name.
      */
     public ClientOptions clientOptions() {
-        return Identities.options(config, name, urls()).addressTranslator(this::translated);
+        return Identities.options(config, name, urls()).addressTranslator(this::toProxyAddress);
     }
 
     /**
@@ -76,11 +76,11 @@ public final class ClientNetwork {
         return Identities.filesOf(config, name);
     }
 
-    private Address translated(Address address) {
+    private Address toProxyAddress(Address address) {
         return proxies.values().stream()
                 .filter(each -> each.leadsTo(address.host(), address.port()))
                 .findFirst()
-                .map(each -> Address.parse(url(each)))
+                .map(each -> Address.parse(urlOf(each)))
                 .orElse(address);
     }
 
@@ -89,7 +89,7 @@ public final class ClientNetwork {
      * the data sent during the partition arrives after it.
      */
     public void partition(int... replicas) {
-        change(now -> new NetworkConditions(true, now.delayMs()), replicas);
+        changeConditions(now -> new NetworkConditions(true, now.delayMs()), replicas);
     }
 
     /** Delays all traffic by this time in each direction until {@link #heal()}; at most one minute. */
@@ -97,7 +97,7 @@ public final class ClientNetwork {
         if (delay.isNegative() || delay.compareTo(Duration.ofMinutes(1)) > 0) {
             throw new IllegalArgumentException("a delay must be 0 to 60 s, not " + delay);
         }
-        change(now -> new NetworkConditions(now.silent(), delay.toMillis()), replicas);
+        changeConditions(now -> new NetworkConditions(now.silent(), delay.toMillis()), replicas);
     }
 
     /** Breaks all open connections, with the requests on them. New connections work. */
@@ -107,7 +107,7 @@ public final class ClientNetwork {
 
     /** Ends all partitions and delays. */
     public void heal() {
-        change(now -> NetworkConditions.GOOD);
+        changeConditions(now -> NetworkConditions.GOOD);
         worstConditions = NetworkConditions.GOOD;
     }
 
@@ -116,7 +116,7 @@ public final class ClientNetwork {
         return !worstConditions.equals(NetworkConditions.GOOD);
     }
 
-    private void change(UnaryOperator<NetworkConditions> change, int... replicas) {
+    private void changeConditions(UnaryOperator<NetworkConditions> change, int... replicas) {
         worstConditions = change.apply(worstConditions);
         applyToProxies(proxy -> proxy.change(change), replicas);
     }

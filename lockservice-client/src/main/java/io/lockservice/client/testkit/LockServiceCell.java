@@ -47,7 +47,7 @@ public final class LockServiceCell implements AutoCloseable {
     private final CellClients clients;
 
     /** Whether a replica has had a fault, or the leader has changed, since the last {@link CellCheck}. */
-    private boolean isDisturbed;
+    private boolean hadFaultSinceCheck;
 
     private LockServiceCell(InProcessReplicas replicas) {
         this.replicas = replicas;
@@ -194,12 +194,12 @@ public final class LockServiceCell implements AutoCloseable {
     /** Waits until there is a leader and all running replicas, except paused ones, have caught up. */
     public void awaitReady() {
         replicas.awaitReady();
-        checkIfDisturbed();
+        runChecksAfterFault();
     }
 
-    private void checkIfDisturbed() {
-        if (isDisturbed) {
-            isDisturbed = false;
+    private void runChecksAfterFault() {
+        if (hadFaultSinceCheck) {
+            hadFaultSinceCheck = false;
             // Check the clients only if the cell serves and no replica is paused, because a client may be waiting for
             // that replica.
             boolean isServing = replicas.isMajorityRunning()
@@ -286,24 +286,24 @@ public final class LockServiceCell implements AutoCloseable {
     }
 
     /**
-     * Expires a session as if its lease had run out: its locks become free after their lock-delays, its ephemeral nodes are
-     * deleted, and there is a {@code session-expired} event. Returns when the cell has expired the session. If the client can
-     * reach the cell, it then knows that too.
+     * Expires a session as if its lease had run out: its locks become free after their lock-delays, its ephemeral nodes are deleted, and
+     * there is a {@code session-expired} event. Returns when the cell has expired the session. If the client can reach the cell, it has
+     * also learned of the expiry by then.
      *
-     * <p>Since the lease has not really run out, the client briefly considers the expired session safe, which never happens
-     * otherwise. If your test depends on that, use {@link #partition} or {@link #pause} and wait for the lease to end.
+     * <p>Since the lease has not really run out, the client briefly considers the expired session safe, which never happens otherwise. If
+     * your test depends on that, use {@link #partition} or {@link #pause} and wait for the lease to end.
      */
     public void expire(Session session) {
         replicas.expire(session.id());
         LockServiceClient operator = clients.operator();
         Operation readSession = SessionApi.getSession(session.id()).operation();
-        BoundedWaits.until(() -> isOver(operator, readSession, session.id()), "expiring the session");
+        BoundedWaits.until(() -> pollSessionExpired(operator, readSession, session.id()), "expiring the session");
         if (!clients.isCutOff(session.client())) {
             Await.quietly("reading the session", session.execute(readSession), CLIENT_WAIT_MS);
         }
     }
 
-    private @Nullable Boolean isOver(LockServiceClient operator, Operation readSession, String session) {
+    private @Nullable Boolean pollSessionExpired(LockServiceClient operator, Operation readSession, String session) {
         Future<Boolean> over = operator.execute(readSession)
                 .map(alive -> false)
                 .recover(failure -> failure instanceof SessionExpiredException
@@ -359,7 +359,7 @@ public final class LockServiceCell implements AutoCloseable {
         int former = leader();
         moveLeader(null);
         int next = replicas.leaderOtherThan(former);
-        checkIfDisturbed();
+        runChecksAfterFault();
         return next;
     }
 
@@ -368,29 +368,29 @@ public final class LockServiceCell implements AutoCloseable {
         replicas.member(to);
         moveLeader(to);
         BoundedWaits.until(() -> leader() == to ? Boolean.TRUE : null, "transferring the leadership to replica " + to);
-        checkIfDisturbed();
+        runChecksAfterFault();
     }
 
     private void moveLeader(@Nullable Integer to) {
-        isDisturbed = true;
+        hadFaultSinceCheck = true;
         BoundedWaits.await(clients.operator().call(CellApi.moveLeader(to)).future(), "transferring the leadership");
     }
 
     /** Stops a replica in an orderly way. Does nothing if it is not running. */
     public void stop(int replica) {
-        isDisturbed = true;
+        hadFaultSinceCheck = true;
         replicas.stop(replica);
     }
 
     /** Kills a replica. Does nothing if it is not running. */
     public void kill(int replica) {
-        isDisturbed = true;
+        hadFaultSinceCheck = true;
         replicas.kill(replica);
     }
 
     /** Pauses a replica; see {@link #pauseLeader}. */
     public void pause(int replica, Duration atMost) {
-        isDisturbed = true;
+        hadFaultSinceCheck = true;
         replicas.pause(replica, atMost);
     }
 
@@ -432,7 +432,7 @@ public final class LockServiceCell implements AutoCloseable {
     @Override
     public void close() {
         try {
-            checkIfDisturbed();
+            runChecksAfterFault();
         } finally {
             closeAll();
         }

@@ -20,13 +20,14 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Provides parameters for tests, test constructors and lifecycle methods: a {@link LockServiceCell}, a
- * {@link LockServiceClient} connected to it, and a {@link Session} of that client. It leaves a parameter with an annotation such
- * as {@code @Autowired} or {@code @Mock} to the extension of that annotation.
+ * Provides parameters for tests, test constructors and lifecycle methods: a {@link LockServiceCell}, a {@link LockServiceClient} connected
+ * to it, and a {@link Session} of that client. It leaves a parameter with an annotation such as {@code @Autowired} or {@code @Mock} to the
+ * extension of that annotation.
  *
  * <p>The first parameter starts the cell. It is shared by all tests of the class and its nested classes, unless
- * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. But if a
- * constructor or a method that runs before all tests takes those of a shared cell, they belong to the class and all its tests.
+ * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. The exception is a
+ * shared cell whose client or session is a parameter of a constructor or of a {@code BeforeAll} method: all tests of the class then share
+ * that client and session.
  *
  * <p>A shared cell is repaired after every test; see {@link LockServiceCell#repair()}.
  *
@@ -34,13 +35,16 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 public final class LockServiceExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
     /**
-     * The simple names of annotations that do not hand a parameter to another extension. Many libraries have their own annotations with
-     * these names.
+     * Annotations that this extension ignores when it decides whether to provide a parameter. They are matched by simple name, because many
+     * libraries have their own.
      */
     private static final Set<String> IGNORED_ANNOTATIONS =
             Set.of("Deprecated", "NonNull", "Nonnull", "NotNull", "Nullable");
 
-    /** Annotations that hand all parameters of a constructor to a container. */
+    /**
+     * If a constructor has one of these annotations, a dependency injection container provides all its parameters, and this extension
+     * provides none.
+     */
     private static final Set<String> INJECTION_ANNOTATIONS = Set.of("Autowired", "Inject");
 
     /**

@@ -83,7 +83,7 @@ final class ThreadHolds {
 
     /** Whether a close may have missed a hold that was just added. */
     boolean isClosed(ThreadLocks locks) {
-        return isClientClosed || (locks.isClosed() && locks.replacesSession());
+        return isClientClosed || (locks.isClosed() && locks.replacesExpiredSession());
     }
 
     /**
@@ -94,7 +94,7 @@ final class ThreadHolds {
         List<Future<Void>> works = new ArrayList<>();
         for (Hold hold : List.copyOf(running)) {
             if (which.test(hold) && hold.thread.isAlive() && !Closing.waitsForClose(hold.thread, closer)) {
-                hold.lock.session().protect(hold.unlocked.future());
+                hold.lock.session().keepLocksUntil(hold.unlocked.future());
                 works.add(hold.unlocked.future());
                 hold.isAwaited = true;
                 hold.lock.revoke();

@@ -56,9 +56,10 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * The fencing token for writes under the lock. For a thread that has locked it, this is the token of its own hold, and
-     * empty after that is lost, even if another thread has the lock by then. For other threads, it is the token of the thread
-     * of this program that holds the lock; empty if there is none.
+     * Returns the fencing token for writes under the lock; empty unless the lock is certainly held.
+     *
+     * <p>A thread that has locked this lock only ever gets the token of its own hold. Any other thread gets the token of whichever thread
+     * of this program holds the lock.
      */
     public OptionalLong token() {
         HeldLock current = ownOrOtherThreadsLock();
@@ -66,9 +67,10 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Whether the calling thread has locked this lock, and has neither unlocked nor lost it. Sends nothing. It stays true while the session
-     * is in jeopardy, because the thread still has to unlock. {@link #token()} tells whether the lock is certainly held.
-     * A thread that has learnt of a loss in this way need not unlock, and can lock again.
+     * Whether the calling thread has locked this lock, and has neither unlocked nor lost it. Sends nothing.
+     *
+     * <p>The result stays true while the session is in jeopardy, because the thread still has to unlock. {@link #token()} tells whether the
+     * lock is certainly held. A thread that has learnt of a loss in this way need not unlock, and can lock again.
      */
     public boolean isHeldByCurrentThread() {
         Hold hold = locks.holds().get(locks, name);
@@ -94,9 +96,10 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * This thread's hold, for a {@code try} statement that unlocks it. If the work fails, the caller gets its exception, with
-     * that of {@link #unlock()} as a suppressed one. With {@code unlock()} in a {@code finally} block, the caller would get
-     * only the latter.
+     * Returns this thread's existing hold, for a {@code try} statement that unlocks it.
+     *
+     * <p>Prefer this to {@link #unlock()} in a {@code finally} block. If both the work and the unlock throw, the {@code try} statement
+     * keeps the work's exception and adds the other as suppressed. A {@code finally} block would lose the work's exception.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      */
@@ -180,8 +183,8 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Runs {@code action} on the client's loop if the current hold is lost, or if it is unlocked while it is unknown whether it
-     * was lost; at once if that has happened already. Does nothing if no thread of this program holds the lock.
+     * Runs {@code action} on the client's loop when the current hold is lost, or at once if it is already lost. An unlock while the session
+     * is in jeopardy also counts as a loss. Does nothing if no thread of this program holds the lock.
      */
     public void onLost(Runnable action) {
         HeldLock current = ownOrOtherThreadsLock();
@@ -212,7 +215,7 @@ public final class ThreadLock implements Lock {
     /** This thread's hold, even if it is lost. If there is none, the hold of another thread of this program. */
     private @Nullable HeldLock ownOrOtherThreadsLock() {
         Hold ownHold = locks.holds().get(locks, name);
-        return ownHold == null ? locks.held().get(name) : ownHold.lock;
+        return ownHold == null ? locks.heldLocksByName().get(name) : ownHold.lock;
     }
 
     boolean isUnusedSince(long nanos) {
@@ -242,7 +245,7 @@ public final class ThreadLock implements Lock {
         if (hold == null) {
             return acquireFromCell(limits, interruptibly);
         }
-        if (isHeldStill(hold.lock, limits, interruptibly)) {
+        if (confirmStillHeld(hold.lock, limits, interruptibly)) {
             hold.count++;
             return true;
         }
@@ -255,7 +258,8 @@ public final class ThreadLock implements Lock {
     /**
      * Whether the lock is still held. In jeopardy this waits until that is known, but no longer than the caller would wait for the lock.
      */
-    private boolean isHeldStill(HeldLock lock, WaitLimits limits, boolean interruptibly) throws InterruptedException {
+    private boolean confirmStillHeld(HeldLock lock, WaitLimits limits, boolean interruptibly)
+            throws InterruptedException {
         long startNanos = locks.nanoTime();
         while (!lock.isHeld() && !lock.isOver()) {
             long leftNanos = limits.lockNanos() - (locks.nanoTime() - startNanos);
@@ -264,7 +268,7 @@ public final class ThreadLock implements Lock {
             }
             try {
                 BlockingCall<Boolean> settled = BlockingCall.begin(locks.loop(), lock::settled);
-                if (!result(settled, leftNanos, interruptibly)) {
+                if (!awaitResult(settled, leftNanos, interruptibly)) {
                     return false;
                 }
             } catch (NoLeaderException | TimeoutException e) {
@@ -286,7 +290,7 @@ public final class ThreadLock implements Lock {
                             + " forever");
         }
         lastUsedNanos = locks.nanoTime();
-        // Each thread is an actor of its own, so that the cell can detect deadlocks between threads.
+        // Name this thread in the request, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
                 .withActor("thread-" + Thread.currentThread().getId());
         ThreadLockRequest claim = new ThreadLockRequest(locks, name, options, limits);
@@ -294,7 +298,7 @@ public final class ThreadLock implements Lock {
         boolean isInterrupted = false;
         @Nullable HeldLock lock = null;
         try {
-            lock = result(call, limits.nanos(), interruptibly);
+            lock = awaitResult(call, limits.nanos(), interruptibly);
             Hold hold = new Hold(claim, lock);
             locks.holds().add(locks, name, hold);
             if (locks.holds().isClosed(locks)) {
@@ -323,7 +327,7 @@ public final class ThreadLock implements Lock {
         }
     }
 
-    private static <T> T result(BlockingCall<T> call, long nanos, boolean interruptibly)
+    private static <T> T awaitResult(BlockingCall<T> call, long nanos, boolean interruptibly)
             throws InterruptedException, TimeoutException {
         return interruptibly ? call.get(nanos) : call.getUninterruptibly(nanos);
     }
@@ -332,7 +336,7 @@ public final class ThreadLock implements Lock {
     private void endHold(Hold hold) {
         lastUsedNanos = locks.nanoTime();
         locks.holds().remove(locks, name);
-        locks.held().remove(name, hold.lock);
+        locks.heldLocksByName().remove(name, hold.lock);
         locks.loop().execute(hold.claim::end);
     }
 }

@@ -75,14 +75,14 @@ final class ThreadLockRequest {
     void end() {
         if (usesSession) {
             usesSession = false;
-            locks.done();
+            locks.releaseSession();
         }
     }
 
     private void next() {
-        boolean isJoining = locks.isOpening();
+        boolean isJoining = locks.isOpeningSession();
         usesSession = true;
-        locks.use().onComplete((session, failure) -> {
+        locks.retainSession().onComplete((session, failure) -> {
             if (givenUp) {
                 end();
             } else if (session != null) {
@@ -123,7 +123,7 @@ final class ThreadLockRequest {
                 end();
             } else if (lock != null) {
                 lock.atEnd(this::end);
-                locks.held().put(name, lock);
+                locks.heldLocksByName().put(name, lock);
                 promise.complete(lock);
             } else if (failure != null) {
                 // The session expired during the wait: try again with a new one.
@@ -131,7 +131,7 @@ final class ThreadLockRequest {
                         failure,
                         failure instanceof SessionExpiredException over
                                 && !over.closedHere()
-                                && locks.replacesSession());
+                                && locks.replacesExpiredSession());
             }
         });
     }

@@ -27,8 +27,8 @@ public final class ThreadLocks implements AutoCloseable {
     private final @Nullable SharedSession ownSession;
     private final ThreadHolds holds;
     private final Map<String, ThreadLock> locks = new ConcurrentHashMap<>();
-    /** By name, the lock that a thread of this program holds, or has lost without noticing yet. */
-    private final Map<String, HeldLock> held = new ConcurrentHashMap<>();
+    /** The locks that threads of this program hold, by node name. It can include a lost lock whose thread has not noticed the loss yet. */
+    private final Map<String, HeldLock> heldLocksByName = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
 
@@ -72,10 +72,13 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * Closes this object, so that no lock can be acquired any more. A session of this object's own is closed, which releases its locks and
-     * makes waiting threads fail. Before that, other threads that hold a lock are told that it is lost, and have the client's operation
-     * timeout to unlock. If one does not, the lease runs out instead. If the session was passed in, locks stay held until they are
-     * unlocked. Waits up to 10 s, but not on an event loop.
+     * Closes this object, so that no lock can be acquired any more. If the session was passed in, locks stay held until they are unlocked.
+     *
+     * <p>If this object has its own session, other threads that hold a lock are told that it is lost, and have the client's operation
+     * timeout to unlock. Then the session is closed, which releases its locks and makes waiting threads fail. If a thread does not unlock
+     * in time, the lease runs out instead.
+     *
+     * <p>This method waits up to 10 s for all that. On an event loop, the closing starts but this method does not wait.
      */
     @Override
     public void close() {
@@ -94,31 +97,34 @@ public final class ThreadLocks implements AutoCloseable {
      * ended.
      */
     private boolean isFree(String name) {
-        return held.computeIfPresent(name, (key, lock) -> lock.isOver() ? null : lock) == null;
+        return heldLocksByName.computeIfPresent(name, (key, lock) -> lock.isOver() ? null : lock) == null;
     }
 
     boolean isClosed() {
         return closed;
     }
 
-    /** The session to lock with. Each call needs a later call of {@link #done}. Must be called on the loop. */
-    Future<Session> use() {
+    /**
+     * Returns the session to lock with, and keeps it open for the caller. Each call needs a later call of {@link #releaseSession}. Must be
+     * called on the loop.
+     */
+    Future<Session> retainSession() {
         return ownSession == null ? Future.succeededFuture(borrowedSession) : ownSession.use();
     }
 
-    /** Ends one use of the session that {@link #use} began. */
-    void done() {
+    /** Reports that a caller of {@link #retainSession} no longer needs the session. */
+    void releaseSession() {
         if (ownSession != null) {
             ownSession.done();
         }
     }
 
-    boolean isOpening() {
+    boolean isOpeningSession() {
         return ownSession != null && ownSession.isOpening();
     }
 
     /** Whether an expired session is replaced. */
-    boolean replacesSession() {
+    boolean replacesExpiredSession() {
         return ownSession != null;
     }
 
@@ -126,8 +132,8 @@ public final class ThreadLocks implements AutoCloseable {
         return holds;
     }
 
-    Map<String, HeldLock> held() {
-        return held;
+    Map<String, HeldLock> heldLocksByName() {
+        return heldLocksByName;
     }
 
     Retries retries() {

@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 public record Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
     private static final int FIRST_ERROR_STATUS = 400;
 
-    /** An answer that may be truncated. */
+    /** Creates a response that came by HTTP, so its body may be truncated. */
     public Response(int status, MultiMap headers, Buffer body) {
         this(status, headers, body, false);
     }
 
-    /** Whether the cell gave this answer to a request for {@code path}, and what to do next. */
+    /**
+     * Classifies this response to a request for {@code path}. The result says whether it came from the cell, and what the client should do
+     * next.
+     */
     public Verdict verdict(String path) {
         return Verdict.of(this, path);
     }
@@ -58,7 +61,7 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
     }
 
     /**
-     * Whether the replica has refused the call because it names another cell.
+     * Whether the replica has refused the call because the call carries the id of another cell.
      *
      * @hidden
      */
@@ -67,7 +70,7 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
                 && json().path("code").asText().equals(ProblemCode.WRONG_CELL_ID.label());
     }
 
-    /** The body as JSON; a missing node, which has no fields, if the body is empty or not JSON. */
+    /** Returns the body as JSON. If the body is empty or not JSON, returns Jackson's {@link MissingNode}, which has no fields. */
     public JsonNode json() {
         return body.length() == 0 ? MissingNode.getInstance() : JsonTree.read(body.getBytes());
     }

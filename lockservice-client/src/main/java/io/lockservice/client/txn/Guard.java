@@ -26,17 +26,23 @@ public final class Guard {
         return version(stat.name(), stat.instance(), stat.contentGeneration());
     }
 
-    /** Holds if the node exists with this instance and this content generation. */
+    /** Holds if the node exists with this {@linkplain Stat#instance instance number} and this content generation. */
     public static Guard version(String name, long instance, long contentGeneration) {
         return new Guard(JsonObject.of("name", name, "instance", instance, "contentGeneration", contentGeneration));
     }
 
-    /** Holds if the node is still this instance, whatever its content is. */
+    /**
+     * Holds if the node still has this {@linkplain Stat#instance instance number}, so it was not deleted and created again. Its content may
+     * have changed.
+     */
     public static Guard instance(String name, long instance) {
         return new Guard(JsonObject.of("name", name, "instance", instance));
     }
 
-    /** Holds if the node has this content generation. A node that was created again counts from the start, so prefer {@link #unchanged}. */
+    /**
+     * Holds if the node has this content generation. The generation starts anew if the node is deleted and created again, so prefer
+     * {@link #unchanged}.
+     */
     public static Guard contentGeneration(String name, long contentGeneration) {
         return new Guard(JsonObject.of("name", name, "contentGeneration", contentGeneration));
     }

@@ -36,30 +36,31 @@ public final class Step<T> {
 
     /** Replaces a file's whole content, or creates the file if it does not exist. Its directory must exist. */
     public static Step<Stat> write(String name, byte[] content) {
-        return withStat(json("write", name, content));
+        return stepReturningStat(operationJson("write", name, content));
     }
 
     /** Same as {@link #write}, but a new file is deleted when the session has ended. */
     public static Step<Stat> writeEphemeral(String name, byte[] content) {
-        return withStat(json("write", name, content).put("ephemeral", true));
+        return stepReturningStat(operationJson("write", name, content).put("ephemeral", true));
     }
 
     /** Reads a node. The content of a directory is empty. Fails with {@code no-such-node} if the node does not exist. */
     public static Step<Contents> read(String name) {
         return new Step<>(
-                json("read", name),
-                result -> new Contents(stat(result), Objects.requireNonNullElse(result.content(), Content.EMPTY)),
+                operationJson("read", name),
+                result ->
+                        new Contents(requireStat(result), Objects.requireNonNullElse(result.content(), Content.EMPTY)),
                 null);
     }
 
     /** Deletes a node. Fails with {@code no-such-node}, or with {@code not-empty} if the node has children. */
     public static Step<Void> delete(String name) {
-        return withoutResult(json("delete", name));
+        return stepWithoutResult(operationJson("delete", name));
     }
 
     /** Creates a directory in one that exists. Fails with {@code node-exists} if the name is taken. */
     public static Step<Stat> makeDirectory(String name) {
-        return withStat(json("mkdir", name));
+        return stepReturningStat(operationJson("mkdir", name));
     }
 
     /** Creates a file with a {@linkplain Stat#ledger ledger}, below a node that exists. Fails with {@code node-exists} if the name is taken. */
@@ -69,7 +70,7 @@ public final class Step<T> {
 
     /** Same as {@link #create(String, byte[], Lifetime)}, with attributes. */
     public static Step<Stat> create(String name, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
-        return withStat(creation(name, content, lifetime, attributes));
+        return stepReturningStat(createOperationJson(name, content, lifetime, attributes));
     }
 
     /**
@@ -83,37 +84,44 @@ public final class Step<T> {
     /** Same as {@link #createSequential(String, byte[], Lifetime)}, with attributes. */
     public static Step<Stat> createSequential(
             String prefix, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
-        return withStat(creation(prefix, content, lifetime, attributes).put("sequential", true));
+        return stepReturningStat(
+                createOperationJson(prefix, content, lifetime, attributes).put("sequential", true));
     }
 
-    /** Replaces the content of a file that exists. The file has a ledger afterwards. */
+    /** Replaces the content of a file that exists. The file has a {@linkplain Stat#ledger ledger} afterwards. */
     public static Step<Stat> update(String name, byte[] content) {
         return update(name, content, Map.of());
     }
 
     /** Same as {@link #update(String, byte[])}, and sets these attributes. An empty value removes its attribute. */
     public static Step<Stat> update(String name, byte[] content, Map<String, String> attributes) {
-        return withStat(addAttributes(attributes, json("update", name, content)));
+        return stepReturningStat(addAttributes(attributes, operationJson("update", name, content)));
     }
 
     /** Sets attributes of a node that exists. An empty value removes its attribute. */
     public static Step<Stat> updateAttributes(String name, Map<String, String> attributes) {
-        return withStat(addAttributes(attributes, json("update", name)));
+        return stepReturningStat(addAttributes(attributes, operationJson("update", name)));
     }
 
     /** Fails with {@code no-such-node} unless the node exists. */
     public static Step<Void> expectExists(String name) {
-        return withoutResult(json("expect", name));
+        return stepWithoutResult(operationJson("expect", name));
     }
 
-    /** Fails with {@code generation-mismatch} unless the node's ledger counts exactly this many writes of the content. */
+    /**
+     * Fails with {@code generation-mismatch} unless the node's {@linkplain Stat#ledger ledger} counts exactly this many writes of the
+     * content.
+     */
     public static Step<Void> expectContentWrites(String name, long writes) {
-        return withoutResult(json("expect", name).put("contentWrites", writes));
+        return stepWithoutResult(operationJson("expect", name).put("contentWrites", writes));
     }
 
-    /** Fails with {@code generation-mismatch} unless the node's ledger counts exactly this many writes of attributes alone. */
+    /**
+     * Fails with {@code generation-mismatch} unless the node's {@linkplain Stat#ledger ledger} counts exactly this many writes that changed
+     * only attributes.
+     */
     public static Step<Void> expectAttributeWrites(String name, long writes) {
-        return withoutResult(json("expect", name).put("attributeWrites", writes));
+        return stepWithoutResult(operationJson("expect", name).put("attributeWrites", writes));
     }
 
     /**
@@ -121,8 +129,9 @@ public final class Step<T> {
      * {@code oneOf}.
      */
     public static Step<Void> expectAttribute(String name, String attribute, List<String> oneOf) {
-        return withoutResult(
-                json("expect", name).put("attribute", attribute).put("oneOf", new JsonArray(List.copyOf(oneOf))));
+        return stepWithoutResult(operationJson("expect", name)
+                .put("attribute", attribute)
+                .put("oneOf", new JsonArray(List.copyOf(oneOf))));
     }
 
     /**
@@ -131,20 +140,21 @@ public final class Step<T> {
      * @hidden
      */
     public static Step<NodeApi.Result> acquireInCell(String name, LockMode mode) {
-        return new Step<>(json("acquire", name).put("mode", mode.label()), result -> result, null);
+        return new Step<>(operationJson("acquire", name).put("mode", mode.label()), result -> result, null);
     }
 
     /**
-     * Releases whichever grant the session has of this name. For recipes.
+     * Releases the session's lock of {@code name} directly in the cell, whichever request has acquired it. For recipes.
      *
      * @hidden
      */
     public static Step<Void> releaseInCell(String name) {
-        return withoutResult(json("release", name));
+        return stepWithoutResult(operationJson("release", name));
     }
 
     /**
-     * A step that only {@code committer} can execute.
+     * Creates a step that needs work in the client, such as acquiring a lock. A transaction with such a step is committed through
+     * {@code committer}.
      *
      * @hidden
      */
@@ -170,31 +180,33 @@ public final class Step<T> {
         return !List.of("read", "expect").contains(json.getString("op", ""));
     }
 
-    private static JsonObject json(String operation, String name) {
+    private static JsonObject operationJson(String operation, String name) {
         return JsonObject.of("op", operation, "name", name);
     }
 
-    private static JsonObject json(String operation, String name, byte[] content) {
-        return json(operation, name).put("contentBase64", Base64.getEncoder().encodeToString(content));
+    private static JsonObject operationJson(String operation, String name, byte[] content) {
+        return operationJson(operation, name)
+                .put("contentBase64", Base64.getEncoder().encodeToString(content));
     }
 
-    private static JsonObject creation(String name, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
-        return addAttributes(attributes, json("create", name, content).put("lifetime", lifetime.label));
+    private static JsonObject createOperationJson(
+            String name, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
+        return addAttributes(attributes, operationJson("create", name, content).put("lifetime", lifetime.label));
     }
 
     private static JsonObject addAttributes(Map<String, String> attributes, JsonObject json) {
         return attributes.isEmpty() ? json : json.put("attributes", new JsonObject(new TreeMap<>(attributes)));
     }
 
-    private static Step<Stat> withStat(JsonObject json) {
-        return new Step<>(json, Step::stat, null);
+    private static Step<Stat> stepReturningStat(JsonObject json) {
+        return new Step<>(json, Step::requireStat, null);
     }
 
-    private static Step<Void> withoutResult(JsonObject json) {
+    private static Step<Void> stepWithoutResult(JsonObject json) {
         return new Step<>(json, result -> null, null);
     }
 
-    private static Stat stat(NodeApi.Result result) {
+    private static Stat requireStat(NodeApi.Result result) {
         Stat stat = result.stat();
         if (stat == null) {
             throw new LockServiceException("bad-answer", "the cell's answer has no metadata of a node");

@@ -81,7 +81,7 @@ public final class Transaction {
 
     /** Same as {@link #then(Step...)}. */
     public Transaction then(List<? extends Step<?>> steps) {
-        return new Transaction(guards, joined(then, steps), otherwise, unknownOutcome);
+        return new Transaction(guards, concatSteps(then, steps), otherwise, unknownOutcome);
     }
 
     /** Adds steps for the case that a guard does not hold. */
@@ -91,7 +91,7 @@ public final class Transaction {
 
     /** Same as {@link #otherwise(Step...)}. */
     public Transaction otherwise(List<? extends Step<?>> steps) {
-        return new Transaction(guards, then, joined(otherwise, steps), unknownOutcome);
+        return new Transaction(guards, then, concatSteps(otherwise, steps), unknownOutcome);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class Transaction {
      * @throws IllegalStateException if it has steps for locks, because the client has released those locks by now
      */
     public Transaction settling(OutcomeUnknownException failure) {
-        if (committer().isPresent()) {
+        if (findCommitter().isPresent()) {
             throw new IllegalStateException(
                     "a transaction with locks cannot be settled, because its locks are released; read the current state");
         }
@@ -109,12 +109,13 @@ public final class Transaction {
     }
 
     /**
-     * Executes the transaction without a session. Locks, ephemeral files and turns then fail with {@code session-required}.
+     * Executes the transaction without a session. Locks, ephemeral files and {@linkplain Guard#turn(long, long) turn guards} then fail with
+     * {@code session-required}.
      *
      * @return the result, also if a guard did not hold. Fails as {@link LockServiceClient#execute} does
      */
     public Pending<TransactionResult> commit(LockServiceClient client) {
-        return committer().isEmpty()
+        return findCommitter().isEmpty()
                 ? client.call(call()).map(result -> recordRefusedFences(result, client))
                 : Pending.failed(new LockServiceException(
                         ProblemCode.SESSION_REQUIRED.label(), "locks belong to a session; commit this with one"));
@@ -126,15 +127,15 @@ public final class Transaction {
      * @return the result, also if a guard did not hold. Fails as {@link Session#execute} does
      */
     public Pending<TransactionResult> commit(Session session) {
-        return committer()
+        return findCommitter()
                 .map(each -> each.commit(this, session))
                 .orElseGet(() -> session.call(call()))
                 .map(result -> recordRefusedFences(result, session.client()));
     }
 
     /**
-     * If a guard has failed, records the sequencers of all guards as refused. The cell does not say which guard failed, so the program must
-     * assume that any of those locks may be lost.
+     * If a guard has failed, records that the program was warned about each lock that a {@link Guard#held} names. The cell does not say
+     * which guard failed, so the program must assume that any of those locks may be lost.
      */
     private TransactionResult recordRefusedFences(TransactionResult result, LockServiceClient client) {
         if (!result.succeeded()) {
@@ -152,11 +153,11 @@ public final class Transaction {
      */
     public ApiCall<TransactionResult> call() {
         JsonObject body = new JsonObject();
-        put(body, "guards", guards.stream().map(each -> each.json));
-        put(body, "then", then.stream().map(each -> each.json));
-        put(body, "else", otherwise.stream().map(each -> each.json));
+        putJsonArray(body, "guards", guards.stream().map(each -> each.json));
+        putJsonArray(body, "then", then.stream().map(each -> each.json));
+        putJsonArray(body, "else", otherwise.stream().map(each -> each.json));
         boolean writes = guards.stream().anyMatch(Guard::writes)
-                || joined(then, otherwise).stream().anyMatch(Step::writes);
+                || concatSteps(then, otherwise).stream().anyMatch(Step::writes);
         OutcomeUnknownException earlier = unknownOutcome;
         return NodeApi.runTransaction(body, writes)
                 .with(operation -> earlier == null ? operation : operation.settling(earlier))
@@ -165,7 +166,7 @@ public final class Transaction {
     }
 
     /**
-     * The steps that are executed if the guards hold, or if they do not.
+     * Returns the steps of {@code then} if {@code guardsHold} is true, and else those of {@code otherwise}.
      *
      * @hidden
      */
@@ -186,19 +187,19 @@ public final class Transaction {
                 unknownOutcome);
     }
 
-    private Optional<Committer> committer() {
-        return joined(then, otherwise).stream()
+    private Optional<Committer> findCommitter() {
+        return concatSteps(then, otherwise).stream()
                 .map(Step::committer)
                 .filter(Objects::nonNull)
                 .findFirst();
     }
 
-    private static List<Step<?>> joined(List<Step<?>> first, List<? extends Step<?>> second) {
+    private static List<Step<?>> concatSteps(List<Step<?>> first, List<? extends Step<?>> second) {
         return Stream.<Step<?>>concat(first.stream(), List.copyOf(second).stream())
                 .toList();
     }
 
-    private static void put(JsonObject body, String field, Stream<JsonObject> parts) {
+    private static void putJsonArray(JsonObject body, String field, Stream<JsonObject> parts) {
         body.put(field, new JsonArray(parts.toList()));
     }
 }

@@ -17,13 +17,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A verticle that runs on only one instance of an application at a time, with or without clustered Vert.x. It runs on the
- * instance that leads the election for a node (Burrows, section 2.1).
+ * A verticle that runs on only one instance of an application at a time, with or without clustered Vert.x. It runs on the instance that
+ * leads the election for a node (Burrows, section 2.1).
  *
- * <p>The verticle is deployed when this instance is elected and undeployed when the leadership ends. That happens before the
- * lock is released, so the next instance deploys its verticle only after this one has stopped. If the lease runs out, it
- * happens earlier by the stop margin. A paused program may still be late, so send the leadership's token with everything the
- * verticle writes. If a deployment fails, this instance gives up the leadership and tries again after increasing pauses.
+ * <p>The verticle is deployed when this instance is elected and undeployed when the leadership ends. That happens before the lock is
+ * released, so the next instance deploys its verticle only after this one has stopped. If the lease is not renewed, the undeployment begins
+ * one {@linkplain ElectionOptions#stopMarginMs stop margin} before the lease ends. A paused program may still be late, so send the
+ * leadership's token with everything the verticle writes. If a deployment fails, this instance gives up the leadership and tries again
+ * after increasing pauses.
  *
  * <p>The candidacy belongs to the given Vert.x and ends in an orderly way when that is closed.
  *
@@ -41,7 +42,7 @@ public final class ElectedVerticle {
     private final Vertx vertx;
     private final LeaderElection election;
     private final Deployments deployments;
-    private volatile @Nullable String anchorId;
+    private volatile @Nullable String anchorDeploymentId;
 
     private ElectedVerticle(Vertx vertx, LeaderElection election, Deployments deployments) {
         this.vertx = vertx;
@@ -83,7 +84,7 @@ public final class ElectedVerticle {
             deployments.onGone(election::resign);
             return new ElectedVerticle(vertx, election, deployments);
         });
-        return vertx.deployVerticle(anchor).map(anchor::deployed);
+        return vertx.deployVerticle(anchor).map(anchor::onDeployed);
     }
 
     /**
@@ -120,7 +121,7 @@ public final class ElectedVerticle {
      */
     public Future<Void> undeploy() {
         return election.shutdown().transform(down -> {
-            String id = anchorId;
+            String id = anchorDeploymentId;
             return id == null || !vertx.deploymentIDs().contains(id)
                     ? Future.succeededFuture()
                     : vertx.undeploy(id).otherwiseEmpty();
@@ -128,10 +129,10 @@ public final class ElectedVerticle {
     }
 
     /**
-     * Ends the candidacy when Vert.x is closed. Always waits until the verticle has stopped, but at most 5 s for the cell,
-     * which may be unreachable or whose client may be closed.
+     * Ends the candidacy when Vert.x is closed. The wait for the verticle to stop has no limit. The wait for the cell ends after 5 s,
+     * because the cell may be unreachable or the client closed.
      */
-    private Future<Void> end(Vertx closing) {
+    private Future<Void> endCandidacy(Vertx closing) {
         deployments.abandonDeployment();
         Promise<Void> ended = Promise.promise();
         long timer = closing.setTimer(
@@ -161,15 +162,15 @@ public final class ElectedVerticle {
         @Override
         public Future<?> undeploy(Context context) {
             ElectedVerticle present = started;
-            return present == null ? Future.succeededFuture() : present.end(context.owner());
+            return present == null ? Future.succeededFuture() : present.endCandidacy(context.owner());
         }
 
-        ElectedVerticle deployed(String id) {
+        ElectedVerticle onDeployed(String id) {
             ElectedVerticle present = started;
             if (present == null) {
                 throw new IllegalStateException("not deployed");
             }
-            present.anchorId = id;
+            present.anchorDeploymentId = id;
             return present;
         }
     }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServiceAddress(String service, @Nullable String tag, List<String> moreTags) implements SocketAddress {
     /**
-     * Whether {@link #host} must return the service's name, as from Vert.x 5.1 on. Vert.x 5.0, which lacks {@code HttpClientConfig}, puts
-     * the instance into {@code Host} by itself if the address has no host.
+     * Whether {@link #host} must return the service's name, which is so from Vert.x 5.1 on. Vert.x 5.0 fills in the {@code Host} header
+     * itself if the address has no host. The class {@code HttpClientConfig} tells the two apart, because 5.0 lacks it.
      */
     private static final boolean NEEDS_HOST = RequestOptions.class.getResource("HttpClientConfig.class") != null;
 

@@ -76,7 +76,7 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
         E endpoint() {
             List<ServiceInstance> currentInstances = service.instances();
             BuiltEndpoint<E> last = lastBuilt;
-            if (last != null && last.of.equals(currentInstances)) {
+            if (last != null && last.instances.equals(currentInstances)) {
                 return last.endpoint;
             }
             String tag = address.tag();
@@ -92,7 +92,7 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
         }
     }
 
-    private record BuiltEndpoint<E>(List<ServiceInstance> of, E endpoint) {}
+    private record BuiltEndpoint<E>(List<ServiceInstance> instances, E endpoint) {}
 
     private static final class Resolver<E> implements EndpointResolver<ServiceAddress, ServiceInstance, State<E>, E> {
         private final NameRegistry registry;

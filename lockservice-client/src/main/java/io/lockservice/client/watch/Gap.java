@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Gap(
         long revision, boolean isOtherCell, @Nullable LockServiceException refusal, String cellId) {
-    /** A gap in a cell without an id. */
+    /** Creates a gap with an empty {@code cellId}, for a cell that has no id. */
     public Gap(long revision, boolean isOtherCell, @Nullable LockServiceException refusal) {
         this(revision, isOtherCell, refusal, "");
     }

@@ -52,7 +52,7 @@ final class OldContents {
         WatchEvent event = events.get(index);
         feed.read(NodeApi.getNode(event.name(), true)).future().onComplete((node, failure) -> {
             if (node != null && PendingTreeState.isSameVersion(node.stat(), Objects.requireNonNull(event.stat()))) {
-                events.set(index, event.with(node.content()));
+                events.set(index, event.withContent(node.content()));
             }
             if (failure == null || Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)) {
                 readNext();

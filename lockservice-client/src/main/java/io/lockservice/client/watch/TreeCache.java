@@ -101,7 +101,7 @@ public final class TreeCache implements AutoCloseable {
     }
 
     /**
-     * Starts the copy, unless it runs already.
+     * Starts to load the tree and to follow its changes, unless this cache is already started.
      *
      * @return succeeds once the tree is loaded. Fails if an attempt to load it fails first. The copy then keeps trying until it is closed,
      *     and you may call this method again
@@ -113,13 +113,13 @@ public final class TreeCache implements AutoCloseable {
     /** The node with this full name; empty if the copy does not have it. */
     public Optional<Contents> get(String name) {
         synchronized (nodes) {
-            return Optional.ofNullable(nodes.get(key(name)));
+            return Optional.ofNullable(nodes.get(toCacheKey(name)));
         }
     }
 
     /** The direct children of a node, by their full names. */
     public SortedMap<String, Contents> children(String name) {
-        String prefix = key(name) + "/";
+        String prefix = toCacheKey(name) + "/";
         SortedMap<String, Contents> children = new TreeMap<>();
         synchronized (nodes) {
             Map.Entry<String, Contents> next = nodes.ceilingEntry(prefix);
@@ -137,7 +137,7 @@ public final class TreeCache implements AutoCloseable {
         return Collections.unmodifiableSortedMap(children);
     }
 
-    private String key(String name) {
+    private String toCacheKey(String name) {
         if (!name.startsWith("/ls/")) {
             throw new IllegalArgumentException(
                     "'" + name + "' is not a full name; names in this copy begin with " + root);
@@ -162,7 +162,10 @@ public final class TreeCache implements AutoCloseable {
         return feed.shutdown();
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop, it starts the shutdown and returns at
+     * once.
+     */
     @Override
     public void close() {
         feed.close();
@@ -173,7 +176,7 @@ public final class TreeCache implements AutoCloseable {
         isOtherCell |= gap != null && gap.isOtherCell() && revision >= 0;
         PendingTreeState next = pendingState;
         if (next == null || gap != null || !batch.events().stream().allMatch(next::apply)) {
-            return load();
+            return loadTree();
         }
         if (next.isAheadOf(batch.revision())) {
             feed.hurry();
@@ -181,14 +184,14 @@ public final class TreeCache implements AutoCloseable {
         }
         boolean isDue = loop.nanoTime() - nextReloadNanos >= 0;
         if (next.lacksContent()) {
-            // Reload if no further event came, because the client may no longer be allowed to see the event with the
-            // content.
-            return batch.events().isEmpty() || isDue ? load() : Future.succeededFuture();
+            // A file's new content is still missing, and a later event should bring it. Reload if none came or a reload
+            // is due, because the client may have lost the permission to see that event.
+            return batch.events().isEmpty() || isDue ? loadTree() : Future.succeededFuture();
         }
-        return publish(next, batch.revision()).compose(notified -> isDue ? load() : Future.succeededFuture());
+        return publishUpdate(next, batch.revision()).compose(notified -> isDue ? loadTree() : Future.succeededFuture());
     }
 
-    private Future<Void> publish(PendingTreeState next, long batchRevision) {
+    private Future<Void> publishUpdate(PendingTreeState next, long batchRevision) {
         TreeUpdate update;
         synchronized (nodes) {
             update = new TreeUpdate(
@@ -210,10 +213,10 @@ public final class TreeCache implements AutoCloseable {
     }
 
     /**
-     * Reads the whole tree into a new pending state. That state is published only after a later batch of events, which also confirms that
-     * the pages and the events come from the same cell.
+     * Reads the whole tree into a new {@link PendingTreeState}. Readers see it only after the next batch of events, which confirms that the
+     * tree and the events come from the same cell.
      */
-    private Future<Void> load() {
+    private Future<Void> loadTree() {
         pendingState = null;
         PendingTreeState loading = new PendingTreeState(root, nodes, true);
         return feed.read(NodeApi.getNode(root, true).raw())

@@ -46,7 +46,10 @@ public final class Watch implements AutoCloseable {
         return feed.shutdown();
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
+    /**
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop, it starts the shutdown and returns at
+     * once.
+     */
     @Override
     public void close() {
         feed.close();

@@ -42,7 +42,7 @@ public final class WatchEvent {
         return options.hasUnknownTypes ? new WatchEvent(rawEvent, watchedName, cellId, null, null) : null;
     }
 
-    WatchEvent with(@Nullable Content read) {
+    WatchEvent withContent(@Nullable Content read) {
         return new WatchEvent(rawEvent, watchedName, cellId, type, read);
     }
 
@@ -77,7 +77,8 @@ public final class WatchEvent {
     }
 
     /**
-     * The node as it was at the end of this revision. If the node was deleted by then, this is null, or its last stat if it had a ledger.
+     * Returns the node's stat at the end of this revision. For a deleted node, returns its last stat if it had a
+     * {@linkplain Stat#ledger ledger}, and otherwise null.
      */
     public @Nullable Stat stat() {
         return rawEvent.stat();
@@ -101,7 +102,7 @@ public final class WatchEvent {
         return rawEvent.session();
     }
 
-    /** The token of the grant, or 0. */
+    /** Returns the fencing token of the lock grant that this event is about; 0 if there is none. */
     public long token() {
         return rawEvent.token();
     }

@@ -72,11 +72,11 @@ class TokenGuardTest {
         assertThrows(UncheckedIOException.class, () -> guard.admit(DISK, 8));
         assertThrows(UncheckedIOException.class, () -> guard.admit(DISK, 8));
         assertThrows(StaleTokenException.class, () -> guard.admit(DISK, 7));
-        assertFalse(guard.answersAtOnce(DISK, 8));
+        assertFalse(guard.canDecideWithoutSaving(DISK, 8));
         store.repair();
         guard.admit(DISK, 8);
-        assertTrue(guard.answersAtOnce(DISK, 8));
-        assertTrue(guard.answersAtOnce(DISK, 7));
+        assertTrue(guard.canDecideWithoutSaving(DISK, 8));
+        assertTrue(guard.canDecideWithoutSaving(DISK, 7));
         assertEquals(8, store.load().get(DISK));
     }
 

@@ -15,7 +15,10 @@ import java.util.Map;
  * <p>Later releases may add methods, so do not implement this interface.
  */
 public interface TestCell extends AutoCloseable {
-    /** The name of the network that the clients of the application use in the {@linkplain #shared shared} cell. */
+    /**
+     * The name of the simulated network through which the application under test reaches the {@linkplain #shared shared} cell. Pass it to
+     * methods such as {@link #partition}.
+     */
     String APPLICATION = "application";
 
     /** Starts a cell with three replicas. */
@@ -46,24 +49,34 @@ public interface TestCell extends AutoCloseable {
     LockService client(String name, Duration lease);
 
     /**
-     * Returns the properties with which a program's own client uses the network of this name, such as {@code lockservice.urls}. Both
-     * {@code LockService} and the Spring Boot starter read them as system properties. In a secured cell, the name is also the principal.
+     * Returns the properties, such as {@code lockservice.urls}, that make a program's own client connect through the simulated network
+     * {@code name}. Both {@code LockService} and the Spring Boot starter read them as system properties. In a secured cell, the name is
+     * also the principal.
      */
     Map<String, String> properties(String name);
 
     /** Returns the URLs of all replicas in the order of their ids, which begin with 1. These bypass the networks and their faults. */
     List<String> urls();
 
-    /** Drops all traffic of this network to these replicas, or to all, until {@link #heal}. Connections stay open but silent. */
+    /**
+     * Drops all traffic between the client {@code name} and these replicas until {@link #heal}. Without ids, all replicas are affected.
+     * Connections stay open but silent.
+     */
     void partition(String name, int... replicas);
 
-    /** Delays the traffic of this network to these replicas, or to all, in each direction until {@link #heal}. At most a minute. */
+    /**
+     * Delays the traffic between the client {@code name} and these replicas until {@link #heal}. Without ids, all replicas are affected.
+     * The delay applies in each direction, and may be at most a minute.
+     */
     void delay(String name, Duration delay, int... replicas);
 
-    /** Breaks the open connections of this network to these replicas, or to all. New connections work. */
+    /**
+     * Breaks the open connections between the client {@code name} and these replicas. Without ids, all replicas are affected. New
+     * connections work.
+     */
     void cut(String name, int... replicas);
 
-    /** Ends the partitions and delays of this network. */
+    /** Ends the partitions and delays of the client {@code name}. */
     void heal(String name);
 
     /** Stops the keep-alives of a {@link #client} until {@link #resume(String)}, but at most this long. The program's threads go on. */

@@ -47,23 +47,23 @@ public final class HandleFields {
         };
     }
 
-    static void creation(WireWriter out, Request.OpenHandle.Creation creation) {
+    static void writeNodeCreation(WireWriter out, Request.OpenHandle.Creation creation) {
         Values.kind(out.bool(creation.must()), creation.kind());
         Values.content(out.bool(creation.ephemeral()), creation.content());
     }
 
-    static Request.OpenHandle.Creation creation(WireReader in) {
+    static Request.OpenHandle.Creation readNodeCreation(WireReader in) {
         return new Request.OpenHandle.Creation(in.bool(), Values.kind(in), in.bool(), Values.content(in));
     }
 
-    static void state(WireWriter out, Reply.HandleState handle) {
+    static void writeHandleState(WireWriter out, Reply.HandleState handle) {
         id(out, handle.handle());
         out.text(handle.name()).number(handle.instance());
         Fields.list(out, handle.modes(), HandleFields::mode);
         Fields.list(out, handle.events(), Values::type);
     }
 
-    static Reply.HandleState state(WireReader in) {
+    static Reply.HandleState readHandleState(WireReader in) {
         return new Reply.HandleState(
                 id(in), in.text(), in.number(), Fields.list(in, HandleFields::mode), Fields.list(in, Values::type));
     }

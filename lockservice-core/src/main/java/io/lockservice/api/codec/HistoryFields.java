@@ -14,10 +14,10 @@ import java.util.List;
 /** Encodes and decodes the fields of the requests and replies about the history of files. */
 public final class HistoryFields {
     /** The kinds of changes in the order of their tags: each is encoded as its index in this list. */
-    private static final List<FileVersion.Change> CHANGES =
+    private static final List<FileVersion.Change> CHANGES_BY_TAG =
             List.of(FileVersion.Change.CREATED, FileVersion.Change.WRITTEN, FileVersion.Change.DELETED);
 
-    private static final List<RollbackStep.Action> ACTIONS = List.of(
+    private static final List<RollbackStep.Action> ACTIONS_BY_TAG = List.of(
             RollbackStep.Action.CREATE,
             RollbackStep.Action.UPDATE,
             RollbackStep.Action.DELETE,
@@ -25,7 +25,7 @@ public final class HistoryFields {
 
     private HistoryFields() {}
 
-    /** Writes a rule. */
+    /** Writes a {@link HistoryRule}. */
     public static void rule(WireWriter out, HistoryRule rule) {
         Fields.name(out, rule.name());
         out.number(rule.versions()).number(rule.keepMs());
@@ -36,26 +36,26 @@ public final class HistoryFields {
         return new HistoryRule(Fields.name(in), in.smallNumber(), in.number());
     }
 
-    static void moment(WireWriter out, Moment moment) {
+    static void writeMoment(WireWriter out, Moment moment) {
         out.bool(moment.isTime()).number(moment.value());
     }
 
-    static Moment moment(WireReader in) {
+    static Moment readMoment(WireReader in) {
         return new Moment(in.bool(), in.number());
     }
 
-    static void version(WireWriter out, FileVersion version) {
+    static void writeFileVersion(WireWriter out, FileVersion version) {
         Fields.name(out, version.name());
-        Values.kind(out.tag(CHANGES.indexOf(version.change())), version.kind());
+        Values.kind(out.tag(CHANGES_BY_TAG.indexOf(version.change())), version.kind());
         out.number(version.revision()).number(version.timeMs()).optionalText(version.principal());
         out.number(version.length()).fixed64(version.checksum());
         out.bool(version.isCurrent()).bool(version.hasPrevious());
     }
 
-    static FileVersion version(WireReader in) {
+    static FileVersion readFileVersion(WireReader in) {
         return new FileVersion(
                 Fields.name(in),
-                readConstant(CHANGES, in),
+                readConstant(CHANGES_BY_TAG, in),
                 Values.kind(in),
                 in.number(),
                 in.number(),
@@ -66,43 +66,43 @@ public final class HistoryFields {
                 in.bool());
     }
 
-    static void versions(WireWriter out, Reply.Versions page) {
+    static void writeVersionPage(WireWriter out, Reply.Versions page) {
         Fields.optional(out, page.rule(), HistoryFields::rule);
-        Fields.list(out, page.versions(), HistoryFields::version);
+        Fields.list(out, page.versions(), HistoryFields::writeFileVersion);
         Fields.optional(out, page.next(), Values::position);
     }
 
-    static Reply.Versions versions(WireReader in) {
+    static Reply.Versions readVersionPage(WireReader in) {
         return new Reply.Versions(
                 Fields.optional(in, HistoryFields::rule),
-                Fields.list(in, HistoryFields::version),
+                Fields.list(in, HistoryFields::readFileVersion),
                 Fields.optional(in, Values::position));
     }
 
-    static void plan(WireWriter out, Reply.RollbackPlan plan) {
-        Fields.list(out, plan.steps(), HistoryFields::step);
+    static void writeRollbackPlan(WireWriter out, Reply.RollbackPlan plan) {
+        Fields.list(out, plan.steps(), HistoryFields::writeRollbackStep);
         out.number(plan.inFirst()).number(plan.changes()).number(plan.transactions());
     }
 
-    static Reply.RollbackPlan plan(WireReader in) {
+    static Reply.RollbackPlan readRollbackPlan(WireReader in) {
         return new Reply.RollbackPlan(
-                Fields.list(in, HistoryFields::step), in.smallNumber(), in.smallNumber(), in.smallNumber());
+                Fields.list(in, HistoryFields::readRollbackStep), in.smallNumber(), in.smallNumber(), in.smallNumber());
     }
 
-    private static void step(WireWriter out, RollbackStep step) {
+    private static void writeRollbackStep(WireWriter out, RollbackStep step) {
         Fields.name(out, step.name());
-        Values.kind(out.tag(ACTIONS.indexOf(step.action())), step.kind());
-        Fields.optional(out.number(step.revision()), step.current(), Values::version);
+        Values.kind(out.tag(ACTIONS_BY_TAG.indexOf(step.action())), step.kind());
+        Fields.optional(out.number(step.revision()), step.current(), Values::writeConditionVersion);
         Fields.optional(out, step.content(), Values::content);
     }
 
-    private static RollbackStep step(WireReader in) {
+    private static RollbackStep readRollbackStep(WireReader in) {
         return new RollbackStep(
                 Fields.name(in),
-                readConstant(ACTIONS, in),
+                readConstant(ACTIONS_BY_TAG, in),
                 Values.kind(in),
                 in.number(),
-                Fields.<Condition.Version>optional(in, Values::version),
+                Fields.<Condition.Version>optional(in, Values::readConditionVersion),
                 Fields.optional(in, Values::content));
     }
 

@@ -16,7 +16,8 @@ import java.util.Map;
 /** Encodes and decodes ledgers, and the requests that change or check them. */
 public final class LedgerFields {
     /** The lifetimes in the order of their tags: each is encoded as its index in this list. */
-    private static final List<Lifetime> LIFETIMES = List.of(Lifetime.PERMANENT, Lifetime.SESSION, Lifetime.UNTIL_EMPTY);
+    private static final List<Lifetime> LIFETIMES_BY_TAG =
+            List.of(Lifetime.PERMANENT, Lifetime.SESSION, Lifetime.UNTIL_EMPTY);
 
     private LedgerFields() {}
 
@@ -29,51 +30,52 @@ public final class LedgerFields {
 
     /** Reads what {@link #ledger(WireWriter, Ledger)} has written. */
     public static Ledger ledger(WireReader in) {
-        return new Ledger(in.number(), in.number(), in.number(), in.number(), in.number(), in.bool(), attributes(in));
+        return new Ledger(
+                in.number(), in.number(), in.number(), in.number(), in.number(), in.bool(), readAttributes(in));
     }
 
     /** Decodes the attributes of a node. All nodes without attributes share one empty map, which saves heap. */
-    private static Map<String, String> attributes(WireReader in) {
+    private static Map<String, String> readAttributes(WireReader in) {
         Map<String, String> all = Fields.map(in);
         return all.isEmpty() ? Map.of() : all;
     }
 
-    static void create(WireWriter out, CreateFile create) {
+    static void writeCreateFileRequest(WireWriter out, CreateFile create) {
         Values.content(out, create.content());
         Fields.map(out, create.attributes());
-        out.tag(LIFETIMES.indexOf(create.lifetime())).bool(create.sequential());
+        out.tag(LIFETIMES_BY_TAG.indexOf(create.lifetime())).bool(create.sequential());
     }
 
-    static CreateFile create(WireReader in) {
+    static CreateFile readCreateFileRequest(WireReader in) {
         Name name = Fields.name(in);
         Content content = Values.content(in);
-        Map<String, String> attributes = attributes(in);
+        Map<String, String> attributes = readAttributes(in);
         int lifetime = in.tag();
         boolean sequential = in.bool();
-        if (lifetime >= LIFETIMES.size()) {
+        if (lifetime >= LIFETIMES_BY_TAG.size()) {
             throw Fields.unknown("lifetime", lifetime);
         } else if (sequential && !name.path().endsWith(CreateFile.NUMBER)) {
             throw new WireException("a sequential name has no place for its number");
         }
-        return new CreateFile(name, content, attributes, LIFETIMES.get(lifetime), sequential);
+        return new CreateFile(name, content, attributes, LIFETIMES_BY_TAG.get(lifetime), sequential);
     }
 
-    static void update(WireWriter out, UpdateFile update) {
+    static void writeUpdateFileRequest(WireWriter out, UpdateFile update) {
         Fields.optional(out, update.content(), Values::content);
         Fields.map(out, update.attributes());
     }
 
-    static UpdateFile update(WireReader in) {
-        return new UpdateFile(Fields.name(in), Fields.optional(in, Values::content), attributes(in));
+    static UpdateFile readUpdateFileRequest(WireReader in) {
+        return new UpdateFile(Fields.name(in), Fields.optional(in, Values::content), readAttributes(in));
     }
 
-    static void expect(WireWriter out, Expect expect) {
+    static void writeExpectRequest(WireWriter out, Expect expect) {
         Fields.optional(out, expect.contentWrites(), WireWriter::number);
         Fields.optional(out, expect.attributeWrites(), WireWriter::number);
         Fields.list(out.text(expect.attribute()), expect.oneOf(), WireWriter::text);
     }
 
-    static Expect expect(WireReader in) {
+    static Expect readExpectRequest(WireReader in) {
         return new Expect(
                 Fields.name(in),
                 Fields.optional(in, WireReader::number),

@@ -16,19 +16,19 @@ final class ProblemFields {
 
     static void write(WireWriter out, Problem problem) {
         out.text(problem.code().label()).text(problem.detail());
-        extras(out, problem.extras());
+        writeExtras(out, problem.extras());
     }
 
-    private static void extras(WireWriter out, Problem.Extras extras) {
+    private static void writeExtras(WireWriter out, Problem.Extras extras) {
         if (extras instanceof Problem.None) {
             out.tag(0);
         } else if (extras instanceof Problem.Field field) {
             out.tag(1).text(field.field());
         } else if (extras instanceof Problem.Held held) {
-            Fields.list(out.tag(2), held.holders(), ReplyFields::holder);
+            Fields.list(out.tag(2), held.holders(), ReplyFields::writeHolder);
             out.number(held.waiters());
         } else if (extras instanceof Problem.Current current) {
-            Fields.optional(out.tag(3), current.stat(), Values::stat);
+            Fields.optional(out.tag(3), current.stat(), Values::writeStat);
         } else if (extras instanceof Problem.Invalid invalid) {
             Values.reason(out.tag(4), invalid.reason());
         } else if (extras instanceof Problem.Limit limit) {
@@ -37,7 +37,7 @@ final class ProblemFields {
             Fields.list(out.tag(6), delayed.tokens(), WireWriter::number);
             out.number(delayed.remainingMs());
         } else if (extras instanceof Problem.InOperation in) {
-            extras(out.tag(IN_OPERATION_TAG).number(in.index()), in.extras());
+            writeExtras(out.tag(IN_OPERATION_TAG).number(in.index()), in.extras());
         } else if (extras instanceof Problem.Compacted compacted) {
             out.tag(8).number(compacted.oldestRevision());
         } else if (extras instanceof Problem.Owned owned) {
@@ -57,15 +57,15 @@ final class ProblemFields {
     static Problem read(WireReader in) {
         String label = in.text();
         ProblemCode code = ProblemCode.ofLabel(label).orElseThrow(() -> new WireException("unknown problem: " + label));
-        return new Problem(code, in.text(), extras(in, in.tag()));
+        return new Problem(code, in.text(), readExtras(in, in.tag()));
     }
 
-    private static Problem.Extras extras(WireReader in, int tag) {
+    private static Problem.Extras readExtras(WireReader in, int tag) {
         return switch (tag) {
             case 0 -> new Problem.None();
             case 1 -> new Problem.Field(in.text());
-            case 2 -> new Problem.Held(Fields.list(in, ReplyFields::holder), in.smallNumber());
-            case 3 -> new Problem.Current(Fields.optional(in, Values::stat));
+            case 2 -> new Problem.Held(Fields.list(in, ReplyFields::readHolder), in.smallNumber());
+            case 3 -> new Problem.Current(Fields.optional(in, Values::readStat));
             case 4 -> new Problem.Invalid(Values.reason(in));
             case 5 -> new Problem.Limit(in.number());
             case 6 -> new Problem.Delayed(Fields.list(in, WireReader::number), in.number());
@@ -88,6 +88,6 @@ final class ProblemFields {
         if (tag == IN_OPERATION_TAG) {
             throw new WireException("an operation within an operation");
         }
-        return new Problem.InOperation(index, extras(in, tag));
+        return new Problem.InOperation(index, readExtras(in, tag));
     }
 }

@@ -85,14 +85,14 @@ public final class ReplyCodec {
             write(out.tag(CACHED_TAG).bool(cached.cacheable()), cached.reply());
         } else if (reply instanceof Reply.HandleOpened opened) {
             HandleFields.id(out.tag(21), opened.handle());
-            Values.stat(out.bool(opened.created()), opened.stat());
+            Values.writeStat(out.bool(opened.created()), opened.stat());
         } else if (reply instanceof Reply.SessionDetail || reply instanceof Reply.SessionPage) {
-            ReplyFields.sessions(out, reply);
+            ReplyFields.writeSessionReply(out, reply);
         } else if (reply instanceof Reply.LockState || reply instanceof Reply.LockPage) {
-            ReplyFields.locks(out, reply);
+            ReplyFields.writeLockReply(out, reply);
         } else if (reply instanceof Reply.Granted granted) {
             TraceId trace = granted.trace();
-            Values.grant(out.tag(trace == null ? 7 : 24), granted.grant());
+            Values.writeGrant(out.tag(trace == null ? 7 : 24), granted.grant());
             out.number(granted.leaseRemainingMs());
             if (trace != null) {
                 Values.trace(out, trace);
@@ -102,9 +102,9 @@ public final class ReplyCodec {
         } else if (reply instanceof Reply.Released released) {
             out.tag(9).bool(released.withdrawn());
         } else if (reply instanceof Reply.ForceReleased released) {
-            Fields.list(out.tag(10), released.holders(), ReplyFields::holder);
+            Fields.list(out.tag(10), released.holders(), ReplyFields::writeHolder);
         } else if (reply instanceof Reply.SequencerState sequencer) {
-            Values.sequencer(out.tag(13), sequencer.sequencer());
+            Values.writeSequencer(out.tag(13), sequencer.sequencer());
             Fields.optional(out, sequencer.reason(), Values::reason);
         } else if (reply instanceof Reply.Transacted transacted) {
             Fields.list(out.tag(TRANSACTED_TAG).bool(transacted.succeeded()), transacted.results(), ReplyCodec::write);
@@ -116,20 +116,20 @@ public final class ReplyCodec {
             List.of(rights.read(), rights.write(), rights.change())
                     .forEach(right -> out.bool(right.granted()).optionalText(right.acl()));
         } else if (reply instanceof Reply.AclPage page) {
-            ReplyFields.acls(out.tag(30), page);
+            ReplyFields.writeAclPage(out.tag(30), page);
         } else if (reply instanceof Reply.Descendants page) {
-            ReplyFields.descendants(out.tag(34), page);
+            ReplyFields.writeDescendants(out.tag(34), page);
         } else if (reply instanceof Reply.Versions page) {
-            HistoryFields.versions(out.tag(43), page);
+            HistoryFields.writeVersionPage(out.tag(43), page);
         } else if (reply instanceof Reply.OldFile file) {
-            HistoryFields.version(out.tag(44), file.version());
+            HistoryFields.writeFileVersion(out.tag(44), file.version());
             Values.content(out, file.content());
         } else if (reply instanceof Reply.HistoryRules all) {
             Fields.list(out.tag(45), all.rules(), HistoryFields::rule);
         } else if (reply instanceof Reply.RollbackPlan plan) {
-            HistoryFields.plan(out.tag(46), plan);
+            HistoryFields.writeRollbackPlan(out.tag(46), plan);
         } else if (reply instanceof Reply.UsagePage page) {
-            ReplyFields.usage(out.tag(31), page);
+            ReplyFields.writeUsagePage(out.tag(31), page);
         } else if (reply instanceof Reply.EventPage page) {
             Fields.list(out.tag(18), page.events(), Values::event);
             Values.position(out, page.end());
@@ -138,7 +138,7 @@ public final class ReplyCodec {
                 || reply instanceof Reply.Node
                 || reply instanceof Reply.Children
                 || reply instanceof Reply.CellState) {
-            ReplyFields.nodes(out, reply);
+            ReplyFields.writeNodeOrCellReply(out, reply);
         } else {
             throw new InvariantViolation(Check.noCaseFor(reply));
         }
@@ -176,43 +176,43 @@ public final class ReplyCodec {
             case 2 -> new Reply.Failed(ProblemFields.read(in));
             case 3 -> new Reply.SessionOpened(in.text(), in.text(), in.number(), in.number());
             case 4 -> new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event));
-            case 5 -> ReplyFields.sessionDetail(in, false, false);
-            case 6 -> ReplyFields.sessionPage(in, false);
-            case 7 -> new Reply.Granted(Values.grant(in), in.number());
+            case 5 -> ReplyFields.readSessionDetail(in, false, false);
+            case 6 -> ReplyFields.readSessionPage(in, false);
+            case 7 -> new Reply.Granted(Values.readGrant(in), in.number());
             case 8 -> new Reply.Queued(in.smallNumber());
             case 9 -> new Reply.Released(in.bool());
-            case 10 -> new Reply.ForceReleased(Fields.list(in, ReplyFields::holder));
-            case 11 -> ReplyFields.lock(in, false);
-            case 12 -> ReplyFields.lockPage(in, false);
-            case 13 -> new Reply.SequencerState(Values.sequencer(in), Fields.optional(in, Values::reason));
-            case 14 -> new Reply.Written(Values.stat(in), in.bool());
-            case 15 -> new Reply.Node(Values.stat(in), Fields.optional(in, Values::content));
-            case 16 -> new Reply.Children(Values.stat(in), Fields.list(in, Values::stat), in.optionalText());
-            case 17 -> ReplyFields.cell(in);
+            case 10 -> new Reply.ForceReleased(Fields.list(in, ReplyFields::readHolder));
+            case 11 -> ReplyFields.readLockState(in, false);
+            case 12 -> ReplyFields.readLockPage(in, false);
+            case 13 -> new Reply.SequencerState(Values.readSequencer(in), Fields.optional(in, Values::reason));
+            case 14 -> new Reply.Written(Values.readStat(in), in.bool());
+            case 15 -> new Reply.Node(Values.readStat(in), Fields.optional(in, Values::content));
+            case 16 -> new Reply.Children(Values.readStat(in), Fields.list(in, Values::readStat), in.optionalText());
+            case 17 -> ReplyFields.readCellState(in);
             case 18 -> new Reply.EventPage(Fields.list(in, Values::event), Values.position(in), in.bool());
             case TRANSACTED_TAG -> new Reply.Transacted(in.bool(), Fields.list(in, ReplyCodec::readNestedReply));
             case 20 -> new Reply.Acl(in.optionalText(), in.optionalText(), in.optionalText(), in.number());
-            case 21 -> new Reply.HandleOpened(HandleFields.id(in), in.bool(), Values.stat(in));
+            case 21 -> new Reply.HandleOpened(HandleFields.id(in), in.bool(), Values.readStat(in));
             case CACHED_TAG -> readCached(in);
             case 23 -> new Reply.Rights(readRight(in), readRight(in), readRight(in));
-            case 24 -> new Reply.Granted(Values.grant(in), in.number(), Values.trace(in));
-            case 25 -> ReplyFields.cellWithDisks(in);
+            case 24 -> new Reply.Granted(Values.readGrant(in), in.number(), Values.trace(in));
+            case 25 -> ReplyFields.readCellStateWithDisks(in);
             case 26 ->
                 new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event), in.smallNumber());
-            case 27 -> ReplyFields.cellWithLevel(in);
-            case 28 -> ReplyFields.sessionDetail(in, true, false);
-            case 29 -> ReplyFields.sessionPage(in, true);
-            case 30 -> ReplyFields.acls(in);
-            case 31 -> ReplyFields.usage(in);
-            case 34 -> ReplyFields.descendants(in);
-            case 40 -> ReplyFields.sessionDetail(in, true, true);
-            case 41 -> ReplyFields.lock(in, true);
-            case 42 -> ReplyFields.lockPage(in, true);
-            case 43 -> HistoryFields.versions(in);
-            case 44 -> new Reply.OldFile(HistoryFields.version(in), Values.content(in));
+            case 27 -> ReplyFields.readCellStateWithLevel(in);
+            case 28 -> ReplyFields.readSessionDetail(in, true, false);
+            case 29 -> ReplyFields.readSessionPage(in, true);
+            case 30 -> ReplyFields.readAclPage(in);
+            case 31 -> ReplyFields.readUsagePage(in);
+            case 34 -> ReplyFields.readDescendants(in);
+            case 40 -> ReplyFields.readSessionDetail(in, true, true);
+            case 41 -> ReplyFields.readLockState(in, true);
+            case 42 -> ReplyFields.readLockPage(in, true);
+            case 43 -> HistoryFields.readVersionPage(in);
+            case 44 -> new Reply.OldFile(HistoryFields.readFileVersion(in), Values.content(in));
             case 45 -> new Reply.HistoryRules(Fields.list(in, HistoryFields::rule));
-            case 46 -> HistoryFields.plan(in);
-            case 47 -> ReplyFields.cellWithHealth(in);
+            case 46 -> HistoryFields.readRollbackPlan(in);
+            case 47 -> ReplyFields.readCellStateWithHealth(in);
             default -> throw Fields.unknown("reply", tag);
         };
     }

@@ -13,41 +13,44 @@ final class ReplyFields {
     private ReplyFields() {}
 
     /**
-     * Writes a session or a page of sessions. Replies with principals have their own tags. Older replicas never get those, because only
-     * cells with strict ACLs record principals.
+     * Writes a {@link Reply.SessionDetail} or a {@link Reply.SessionPage}. A reply that includes principals has a separate tag, which older
+     * replicas do not know. They never get it, because only cells with strict ACLs record principals.
      */
-    static void sessions(WireWriter out, Reply reply) {
+    static void writeSessionReply(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
             boolean isPart = detail.part() != null;
             boolean hasPrincipal = isPart || detail.session().principal() != null;
-            summary(out.tag(isPart ? 40 : hasPrincipal ? 28 : 5), detail.session(), hasPrincipal);
-            Fields.list(out, detail.locks(), Values::grant);
+            writeSessionSummary(out.tag(isPart ? 40 : hasPrincipal ? 28 : 5), detail.session(), hasPrincipal);
+            Fields.list(out, detail.locks(), Values::writeGrant);
             Fields.list(out, detail.waiting(), WireWriter::text);
             Fields.list(out, detail.ephemerals(), WireWriter::text);
-            Fields.list(out, detail.handles(), HandleFields::state);
-            part(out, detail.part(), isPart);
+            Fields.list(out, detail.handles(), HandleFields::writeHandleState);
+            writePagingData(out, detail.part(), isPart);
         } else if (reply instanceof Reply.SessionPage page) {
             boolean hasPrincipal = page.sessions().stream().anyMatch(each -> each.principal() != null);
-            Fields.list(out.tag(hasPrincipal ? 29 : 6), page.sessions(), (to, each) -> summary(to, each, hasPrincipal));
+            Fields.list(
+                    out.tag(hasPrincipal ? 29 : 6),
+                    page.sessions(),
+                    (to, each) -> writeSessionSummary(to, each, hasPrincipal));
             out.optionalText(page.next());
         }
     }
 
-    static void locks(WireWriter out, Reply reply) {
+    static void writeLockReply(WireWriter out, Reply reply) {
         if (reply instanceof Reply.LockState lock) {
-            lock(out.tag(lock.part() == null ? 11 : 41), lock, lock.part() != null);
+            writeLockState(out.tag(lock.part() == null ? 11 : 41), lock, lock.part() != null);
         } else if (reply instanceof Reply.LockPage page) {
             boolean hasParts = page.locks().stream().anyMatch(each -> each.part() != null);
-            Fields.list(out.tag(hasParts ? 42 : 12), page.locks(), (to, each) -> lock(to, each, hasParts));
+            Fields.list(out.tag(hasParts ? 42 : 12), page.locks(), (to, each) -> writeLockState(to, each, hasParts));
             out.optionalText(page.next());
         }
     }
 
     /**
-     * Writes the paging data of a reply, if the reply's tag has that field. Older replicas never get such a tag, because they never ask for
-     * partial lists.
+     * Writes the paging data of a reply if {@code hasField} is true, and otherwise nothing. Older replicas do not know this field, but they
+     * never ask for the partial lists that need it.
      */
-    private static void part(WireWriter out, Reply.@Nullable Part part, boolean hasField) {
+    private static void writePagingData(WireWriter out, Reply.@Nullable Part part, boolean hasField) {
         if (hasField) {
             Fields.optional(out, part, (to, known) -> {
                 Fields.list(to, known.counts(), (each, count) -> each.number(count));
@@ -56,30 +59,30 @@ final class ReplyFields {
         }
     }
 
-    private static Reply.@Nullable Part part(WireReader in, boolean hasField) {
+    private static Reply.@Nullable Part readPagingData(WireReader in, boolean hasField) {
         return hasField
                 ? Fields.optional(
                         in, from -> new Reply.Part(Fields.list(from, WireReader::smallNumber), from.optionalText()))
                 : null;
     }
 
-    static void nodes(WireWriter out, Reply reply) {
+    static void writeNodeOrCellReply(WireWriter out, Reply reply) {
         if (reply instanceof Reply.Written written) {
-            Values.stat(out.tag(14), written.stat());
+            Values.writeStat(out.tag(14), written.stat());
             out.bool(written.created());
         } else if (reply instanceof Reply.Node node) {
-            Values.stat(out.tag(15), node.stat());
+            Values.writeStat(out.tag(15), node.stat());
             Fields.optional(out, node.content(), Values::content);
         } else if (reply instanceof Reply.Children children) {
-            Values.stat(out.tag(16), children.stat());
-            Fields.list(out, children.children(), Values::stat);
+            Values.writeStat(out.tag(16), children.stat());
+            Fields.list(out, children.children(), Values::writeStat);
             out.optionalText(children.next());
         } else if (reply instanceof Reply.CellState cell) {
             Reply.CellLevel level = cell.level();
             boolean hasDisks = level != null || cell.replicas().stream().anyMatch(Reply.ReplicaState::diskLow);
             List<Reply.ReplicaHealth> health = level == null ? null : cell.health();
             int tag = health != null ? 47 : level != null ? 27 : hasDisks ? 25 : 17;
-            Fields.list(out.tag(tag), cell.replicas(), ReplyFields::replica);
+            Fields.list(out.tag(tag), cell.replicas(), ReplyFields::writeReplicaState);
             out.number(cell.faultTolerance()).number(cell.sessions());
             out.number(cell.nodes()).number(cell.locks());
             if (hasDisks) {
@@ -95,50 +98,52 @@ final class ReplyFields {
                 out.bool(level.closed());
             }
             if (health != null) {
-                Fields.list(out, health, ReplyFields::health);
+                Fields.list(out, health, ReplyFields::writeReplicaHealth);
             }
         }
     }
 
-    private static void health(WireWriter out, Reply.ReplicaHealth health) {
+    private static void writeReplicaHealth(WireWriter out, Reply.ReplicaHealth health) {
         Fields.list(
                 out.number(health.id()).text(health.problem()).number(health.priority()),
                 health.links(),
                 (to, link) -> to.number(link.from()).bool(link.isHeard()).number(link.roundTripMs() + 1L));
     }
 
-    static void descendants(WireWriter out, Reply.Descendants page) {
-        Values.stat(out, page.stat());
+    static void writeDescendants(WireWriter out, Reply.Descendants page) {
+        Values.writeStat(out, page.stat());
         Fields.list(out, page.descendants(), (to, each) -> {
-            Values.stat(to, each.stat());
+            Values.writeStat(to, each.stat());
             Fields.optional(to.bool(each.readable()), each.content(), Values::content);
         });
         out.optionalText(page.next());
     }
 
-    static Reply.Descendants descendants(WireReader in) {
-        return new Reply.Descendants(Values.stat(in), Fields.list(in, ReplyFields::descendant), in.optionalText());
+    static Reply.Descendants readDescendants(WireReader in) {
+        return new Reply.Descendants(
+                Values.readStat(in), Fields.list(in, ReplyFields::readDescendant), in.optionalText());
     }
 
-    private static Reply.Descendant descendant(WireReader in) {
-        return new Reply.Descendant(Values.stat(in), in.bool(), Fields.optional(in, Values::content));
+    private static Reply.Descendant readDescendant(WireReader in) {
+        return new Reply.Descendant(Values.readStat(in), in.bool(), Fields.optional(in, Values::content));
     }
 
-    static Reply.SessionDetail sessionDetail(WireReader in, boolean hasPrincipal, boolean isPart) {
+    static Reply.SessionDetail readSessionDetail(WireReader in, boolean hasPrincipal, boolean isPart) {
         return new Reply.SessionDetail(
-                summary(in, hasPrincipal),
-                Fields.list(in, Values::grant),
+                readSessionSummary(in, hasPrincipal),
+                Fields.list(in, Values::readGrant),
                 Fields.list(in, WireReader::text),
                 Fields.list(in, WireReader::text),
-                Fields.list(in, HandleFields::state),
-                part(in, isPart));
+                Fields.list(in, HandleFields::readHandleState),
+                readPagingData(in, isPart));
     }
 
-    static Reply.SessionPage sessionPage(WireReader in, boolean hasPrincipal) {
-        return new Reply.SessionPage(Fields.list(in, from -> summary(from, hasPrincipal)), in.optionalText());
+    static Reply.SessionPage readSessionPage(WireReader in, boolean hasPrincipal) {
+        return new Reply.SessionPage(
+                Fields.list(in, from -> readSessionSummary(from, hasPrincipal)), in.optionalText());
     }
 
-    private static void summary(WireWriter out, Reply.SessionSummary session, boolean hasPrincipal) {
+    private static void writeSessionSummary(WireWriter out, Reply.SessionSummary session, boolean hasPrincipal) {
         out.text(session.session()).text(session.client());
         out.number(session.leaseMs()).number(session.remainingMs());
         Fields.map(out, session.metadata());
@@ -147,7 +152,7 @@ final class ReplyFields {
         }
     }
 
-    private static Reply.SessionSummary summary(WireReader in, boolean hasPrincipal) {
+    private static Reply.SessionSummary readSessionSummary(WireReader in, boolean hasPrincipal) {
         return new Reply.SessionSummary(
                 in.text(),
                 in.text(),
@@ -157,7 +162,7 @@ final class ReplyFields {
                 hasPrincipal ? in.optionalText() : null);
     }
 
-    static void usage(WireWriter out, Reply.UsagePage page) {
+    static void writeUsagePage(WireWriter out, Reply.UsagePage page) {
         Fields.list(
                 out,
                 page.uses(),
@@ -167,14 +172,14 @@ final class ReplyFields {
         out.optionalText(page.next());
     }
 
-    static Reply.UsagePage usage(WireReader in) {
+    static Reply.UsagePage readUsagePage(WireReader in) {
         return new Reply.UsagePage(
                 Fields.list(in, from -> new Reply.Use(from.text(), from.text(), from.text(), from.number())),
                 Fields.list(in, WireReader::text),
                 in.optionalText());
     }
 
-    static void acls(WireWriter out, Reply.AclPage page) {
+    static void writeAclPage(WireWriter out, Reply.AclPage page) {
         Fields.list(out.bool(page.closed()), page.rules(), Values::acls);
         Fields.list(out, page.nodes(), Values::acls);
         Fields.list(
@@ -182,7 +187,7 @@ final class ReplyFields {
         Fields.optional(out, page.next(), Fields::name);
     }
 
-    static Reply.AclPage acls(WireReader in) {
+    static Reply.AclPage readAclPage(WireReader in) {
         return new Reply.AclPage(
                 in.bool(),
                 Fields.list(in, Values::acls),
@@ -191,14 +196,14 @@ final class ReplyFields {
                 Fields.optional(in, Fields::name));
     }
 
-    static void holder(WireWriter out, Reply.Holder holder) {
+    static void writeHolder(WireWriter out, Reply.Holder holder) {
         out.text(holder.session()).text(holder.client());
         Values.mode(out, holder.mode());
         out.number(holder.token()).number(holder.heldMs());
         out.text(new TracedNote(holder.note(), holder.trace()).toString());
     }
 
-    static Reply.Holder holder(WireReader in) {
+    static Reply.Holder readHolder(WireReader in) {
         String session = in.text();
         String client = in.text();
         LockMode mode = Values.mode(in);
@@ -208,49 +213,49 @@ final class ReplyFields {
         return new Reply.Holder(session, client, mode, token, heldMs, note.note(), note.trace());
     }
 
-    private static void waiter(WireWriter out, Reply.Waiter waiter) {
+    private static void writeWaiter(WireWriter out, Reply.Waiter waiter) {
         out.text(waiter.session()).text(waiter.client());
         Values.mode(out, waiter.mode());
         out.number(waiter.waitedMs());
     }
 
-    private static Reply.Waiter waiter(WireReader in) {
+    private static Reply.Waiter readWaiter(WireReader in) {
         return new Reply.Waiter(in.text(), in.text(), Values.mode(in), in.number());
     }
 
-    private static void lock(WireWriter out, Reply.LockState lock, boolean hasParts) {
+    private static void writeLockState(WireWriter out, Reply.LockState lock, boolean hasParts) {
         out.text(lock.name());
         Fields.optional(out, lock.mode(), Values::mode);
         out.number(lock.lockGeneration());
-        Fields.list(out, lock.holders(), ReplyFields::holder);
-        Fields.list(out, lock.waiters(), ReplyFields::waiter);
+        Fields.list(out, lock.holders(), ReplyFields::writeHolder);
+        Fields.list(out, lock.waiters(), ReplyFields::writeWaiter);
         out.number(lock.delayRemainingMs());
-        part(out, lock.part(), hasParts);
+        writePagingData(out, lock.part(), hasParts);
     }
 
-    static Reply.LockPage lockPage(WireReader in, boolean hasParts) {
-        return new Reply.LockPage(Fields.list(in, from -> lock(from, hasParts)), in.optionalText());
+    static Reply.LockPage readLockPage(WireReader in, boolean hasParts) {
+        return new Reply.LockPage(Fields.list(in, from -> readLockState(from, hasParts)), in.optionalText());
     }
 
-    static Reply.LockState lock(WireReader in, boolean hasParts) {
+    static Reply.LockState readLockState(WireReader in, boolean hasParts) {
         return new Reply.LockState(
                 in.text(),
                 Fields.optional(in, Values::mode),
                 in.number(),
-                Fields.list(in, ReplyFields::holder),
-                Fields.list(in, ReplyFields::waiter),
+                Fields.list(in, ReplyFields::readHolder),
+                Fields.list(in, ReplyFields::readWaiter),
                 in.number(),
-                part(in, hasParts));
+                readPagingData(in, hasParts));
     }
 
-    private static void replica(WireWriter out, Reply.ReplicaState replica) {
+    private static void writeReplicaState(WireWriter out, Reply.ReplicaState replica) {
         out.number(replica.id()).text(replica.host()).number(replica.http()).fixed64(replica.incarnation());
         out.text(replica.role()).bool(replica.reachable());
         out.number(replica.chosenSlot()).number(replica.appliedSlot());
         out.number(replica.lagSlots()).number(replica.lastHeardMs());
     }
 
-    private static Reply.ReplicaState replica(WireReader in) {
+    private static Reply.ReplicaState readReplicaState(WireReader in) {
         return new Reply.ReplicaState(
                 in.smallNumber(),
                 in.text(),
@@ -264,28 +269,28 @@ final class ReplyFields {
                 in.number());
     }
 
-    static Reply.CellState cell(WireReader in) {
+    static Reply.CellState readCellState(WireReader in) {
         return new Reply.CellState(
-                Fields.list(in, ReplyFields::replica),
+                Fields.list(in, ReplyFields::readReplicaState),
                 (int) Math.max(Reply.CellState.UNKNOWN_TOLERANCE, Math.min(in.number(), Integer.MAX_VALUE)),
                 in.smallNumber(),
                 in.smallNumber(),
                 in.smallNumber());
     }
 
-    static Reply.CellState cellWithDisks(WireReader in) {
-        Reply.CellState cell = cell(in);
+    static Reply.CellState readCellStateWithDisks(WireReader in) {
+        Reply.CellState cell = readCellState(in);
         List<Reply.ReplicaState> replicas = cell.replicas().stream()
                 .map(each -> each.withDiskLow(in.bool()))
                 .toList();
         return new Reply.CellState(replicas, cell.faultTolerance(), cell.sessions(), cell.nodes(), cell.locks());
     }
 
-    static Reply.CellState cellWithHealth(WireReader in) {
-        return cellWithLevel(in).withHealth(Fields.list(in, ReplyFields::health));
+    static Reply.CellState readCellStateWithHealth(WireReader in) {
+        return readCellStateWithLevel(in).withHealth(Fields.list(in, ReplyFields::readReplicaHealth));
     }
 
-    private static Reply.ReplicaHealth health(WireReader in) {
+    private static Reply.ReplicaHealth readReplicaHealth(WireReader in) {
         return new Reply.ReplicaHealth(
                 in.smallNumber(),
                 in.text(),
@@ -293,8 +298,8 @@ final class ReplyFields {
                 Fields.list(in, from -> new Reply.Link(from.smallNumber(), from.bool(), from.smallNumber() - 1)));
     }
 
-    static Reply.CellState cellWithLevel(WireReader in) {
-        return cellWithDisks(in)
+    static Reply.CellState readCellStateWithLevel(WireReader in) {
+        return readCellStateWithDisks(in)
                 .withLevel(new Reply.CellLevel(
                         in.smallNumber(),
                         in.smallNumber(),

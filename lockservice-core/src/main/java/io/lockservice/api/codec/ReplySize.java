@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Defines the size limits of a reply, and estimates the size of its parts as JSON. All numbers are bytes. */
 public final class ReplySize {
-    /** The size of one page of a list: the entry that reaches it is the page's last. A transaction may always read at least this much. */
+    /**
+     * The size limit for one page of a list. The entry that reaches the limit is the last of its page. A transaction may always read at
+     * least this much.
+     */
     public static final int PAGE_BYTES = 1 << 20;
 
     /** The maximum size of a reply that is not split into pages: a whole session, a whole lock, one service, the events of one revision. */
@@ -80,7 +83,9 @@ public final class ReplySize {
         return 0;
     }
 
-    /** The size of a node in a tree. JSON writes a control character as up to six bytes. */
+    /**
+     * Estimates the size of one node in a page of descendants, including its content. JSON writes a control character as up to six bytes.
+     */
     public static long withContent(Reply.Descendant node) {
         long bytes = of(node.stat());
         if (node.content() != null) {
@@ -91,12 +96,12 @@ public final class ReplySize {
         return bytes;
     }
 
-    /** The least size of a session with this many locks and handles. */
+    /** Returns a lower bound for the size of the reply that shows a session with this many locks and handles. */
     public static long leastOfSession(int locksAndHandles) {
         return (long) LOCK_OR_HANDLE_BYTES * locksAndHandles;
     }
 
-    /** The least size of a lock with this many holders and waiters. */
+    /** Returns a lower bound for the size of the reply that shows a lock with this many holders and waiters. */
     public static long leastOfLock(int users) {
         return (long) WAITER_BYTES * users;
     }
@@ -115,7 +120,7 @@ public final class ReplySize {
         return 100 + of(holder.session()) + of(holder.client()) + of(holder.note());
     }
 
-    /** The size of the ACLs of a node or a rule. */
+    /** Estimates the size of the ACL names of a node or of an ACL rule. */
     public static long of(NamedAcls acls) {
         return 50 + of(acls.name().path()) + of(acls.read()) + of(acls.write()) + of(acls.change());
     }

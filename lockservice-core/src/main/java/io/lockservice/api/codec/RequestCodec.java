@@ -33,9 +33,9 @@ public final class RequestCodec {
     public static void write(WireWriter out, ClientCall call) {
         out.text(call.principal()).optionalText(call.session());
         Fields.optional(out, call.idempotency(), (w, key) -> w.text(key.key()).fixed64(key.fingerprint()));
-        Fields.optional(out, call.sequencer(), Values::sequencer);
+        Fields.optional(out, call.sequencer(), Values::writeSequencer);
         Fields.optional(out, call.handle(), HandleFields::id);
-        request(out, call.request());
+        writeRequest(out, call.request());
     }
 
     /** Reads what {@link #write} has written. */
@@ -44,12 +44,12 @@ public final class RequestCodec {
         String session = in.optionalText();
         ClientCall.Idempotency idempotency =
                 Fields.optional(in, r -> new ClientCall.Idempotency(r.text(), r.fixed64()));
-        var sequencer = Fields.optional(in, Values::sequencer);
+        var sequencer = Fields.optional(in, Values::readSequencer);
         var handle = Fields.optional(in, HandleFields::id);
-        return new ClientCall(request(in), principal, session, idempotency, sequencer, handle);
+        return new ClientCall(readRequest(in), principal, session, idempotency, sequencer, handle);
     }
 
-    private static void request(WireWriter out, Request request) {
+    private static void writeRequest(WireWriter out, Request request) {
         RequestKind kind = RequestKind.of(request);
         out.tag(kind.tag());
         if (request instanceof Request.OfNode of) {
@@ -81,23 +81,25 @@ public final class RequestCodec {
             case ACQUIRE -> {
                 Request.Acquire acquire = (Request.Acquire) request;
                 Values.mode(out, acquire.mode());
-                Values.creation(out.number(acquire.waitMs()).bool(acquire.keepPlace()), acquire.create());
+                Values.writeLockCreation(out.number(acquire.waitMs()).bool(acquire.keepPlace()), acquire.create());
                 Fields.optional(
-                        out.text(acquire.note()).number(acquire.lockDelayMs()), acquire.reclaim(), Values::sequencer);
+                        out.text(acquire.note()).number(acquire.lockDelayMs()),
+                        acquire.reclaim(),
+                        Values::writeSequencer);
             }
             case WRITE_FILE -> {
                 Request.WriteFile write = (Request.WriteFile) request;
                 Values.content(out, write.content());
-                Values.condition(out, write.condition());
+                Values.writeCondition(out, write.condition());
                 out.bool(write.parents()).bool(write.ephemeral());
             }
-            case CREATE_FILE -> LedgerFields.create(out, (Request.CreateFile) request);
-            case UPDATE_FILE -> LedgerFields.update(out, (Request.UpdateFile) request);
+            case CREATE_FILE -> LedgerFields.writeCreateFileRequest(out, (Request.CreateFile) request);
+            case UPDATE_FILE -> LedgerFields.writeUpdateFileRequest(out, (Request.UpdateFile) request);
             case RAISE_COUNTS -> {
                 Request.RaiseCounts raise = (Request.RaiseCounts) request;
                 out.number(raise.contentWrites()).number(raise.childrenCreated());
             }
-            case EXPECT -> LedgerFields.expect(out, (Request.Expect) request);
+            case EXPECT -> LedgerFields.writeExpectRequest(out, (Request.Expect) request);
             case RAISE_REVISION -> out.number(((Request.RaiseRevision) request).revision());
             case SET_HISTORY_RULE -> HistoryFields.rule(out, ((Request.SetHistoryRule) request).rule());
             case REMOVE_HISTORY_RULE -> Fields.name(out, ((Request.RemoveHistoryRule) request).name());
@@ -110,12 +112,12 @@ public final class RequestCodec {
             case READ_VERSION -> {
                 Request.ReadVersion read = (Request.ReadVersion) request;
                 Fields.name(out, read.name());
-                HistoryFields.moment(out, read.moment());
+                HistoryFields.writeMoment(out, read.moment());
             }
             case PLAN_ROLLBACK -> {
                 Request.PlanRollback plan = (Request.PlanRollback) request;
                 Fields.name(out, plan.name());
-                HistoryFields.moment(out, plan.to());
+                HistoryFields.writeMoment(out, plan.to());
                 Fields.optional(out, plan.unchangedSince(), WireWriter::number);
                 out.bool(plan.isResumed());
             }
@@ -126,7 +128,7 @@ public final class RequestCodec {
             }
             case DELETE_NODE -> {
                 Request.DeleteNode delete = (Request.DeleteNode) request;
-                Values.condition(out.bool(delete.recursive()), delete.condition());
+                Values.writeCondition(out.bool(delete.recursive()), delete.condition());
             }
             case SET_ACL, SET_ACL_OF_TREE -> {
                 Request.SetAcl set = (Request.SetAcl) request;
@@ -141,15 +143,15 @@ public final class RequestCodec {
                 Fields.name(out, open.name());
                 Fields.list(out, open.modes(), HandleFields::mode);
                 Fields.list(out, open.events(), Values::type);
-                Fields.optional(out, open.create(), HandleFields::creation);
+                Fields.optional(out, open.create(), HandleFields::writeNodeCreation);
                 out.number(open.lockDelayMs());
             }
             case CLOSE_HANDLE -> HandleFields.id(out, ((Request.CloseHandle) request).handle());
             case TRANSACTION -> {
                 Request.Transaction transaction = (Request.Transaction) request;
-                Fields.list(out, transaction.guards(), TransactionFields::guard);
-                Fields.list(out, transaction.then(), RequestCodec::request);
-                Fields.list(out, transaction.otherwise(), RequestCodec::request);
+                Fields.list(out, transaction.guards(), TransactionFields::writeGuard);
+                Fields.list(out, transaction.then(), RequestCodec::writeRequest);
+                Fields.list(out, transaction.otherwise(), RequestCodec::writeRequest);
             }
             case GET_SESSION -> out.text(((Request.GetSession) request).session());
             case GET_PART_OF_SESSION -> {
@@ -177,7 +179,7 @@ public final class RequestCodec {
                     out.number(list.entries()).bool(list.contended());
                 }
             }
-            case CHECK_SEQUENCER -> Values.sequencer(out, ((Request.CheckSequencer) request).sequencer());
+            case CHECK_SEQUENCER -> Values.writeSequencer(out, ((Request.CheckSequencer) request).sequencer());
             case GET_STAT -> out.bool(((Request.GetStat) request).content());
             case LIST_CHILDREN -> {
                 Request.ListChildren list = (Request.ListChildren) request;
@@ -201,7 +203,7 @@ public final class RequestCodec {
                 Fields.name(out, test.name());
                 out.text(test.principal()).optionalText(test.acl());
             }
-            case CACHED -> request(out, ((Request.Cached) request).read());
+            case CACHED -> writeRequest(out, ((Request.Cached) request).read());
             case ADD_REPLICA -> {
                 Request.AddReplica add = (Request.AddReplica) request;
                 out.number(add.id()).text(add.host()).number(add.bus()).number(add.http());
@@ -232,7 +234,7 @@ public final class RequestCodec {
         if (kind == RequestKind.TRANSACTION) {
             throw new WireException("a transaction within a transaction");
         }
-        return request(in, kind);
+        return readRequest(in, kind);
     }
 
     /**
@@ -244,14 +246,14 @@ public final class RequestCodec {
         if (kind != RequestKind.READ_FILE && kind != RequestKind.GET_STAT && kind != RequestKind.LIST_CHILDREN) {
             throw new WireException("a request that cannot be cached");
         }
-        return (Request.Read) request(in, kind);
+        return (Request.Read) readRequest(in, kind);
     }
 
-    private static Request request(WireReader in) {
-        return request(in, readKind(in));
+    private static Request readRequest(WireReader in) {
+        return readRequest(in, readKind(in));
     }
 
-    private static Request request(WireReader in, RequestKind kind) {
+    private static Request readRequest(WireReader in, RequestKind kind) {
         return switch (kind) {
             case KEEP_ALIVE -> new Request.KeepAlive(in.text(), in.number(), in.number());
             case OPEN_SESSION -> new Request.OpenSession(in.text(), in.text(), in.number(), Fields.map(in), in.bool());
@@ -262,16 +264,17 @@ public final class RequestCodec {
                         Values.mode(in),
                         in.number(),
                         in.bool(),
-                        Values.creation(in),
+                        Values.readLockCreation(in),
                         in.text(),
                         in.number(),
-                        Fields.optional(in, Values::sequencer));
+                        Fields.optional(in, Values::readSequencer));
             case RELEASE -> new Request.Release(Fields.name(in));
             case FORCE_RELEASE -> new Request.ForceRelease(Fields.name(in));
             case WRITE_FILE ->
-                new Request.WriteFile(Fields.name(in), Values.content(in), Values.condition(in), in.bool(), in.bool());
+                new Request.WriteFile(
+                        Fields.name(in), Values.content(in), Values.readCondition(in), in.bool(), in.bool());
             case MAKE_DIRECTORY -> new Request.MakeDirectory(Fields.name(in), in.bool(), in.bool());
-            case DELETE_NODE -> new Request.DeleteNode(Fields.name(in), in.bool(), Values.condition(in));
+            case DELETE_NODE -> new Request.DeleteNode(Fields.name(in), in.bool(), Values.readCondition(in));
             case GET_SESSION -> new Request.GetSession(in.text());
             case LIST_SESSIONS -> new Request.ListSessions(in.smallNumber(), in.text());
             case GET_PART_OF_SESSION -> new Request.GetSession(in.text(), in.smallNumber(), in.text());
@@ -286,7 +289,7 @@ public final class RequestCodec {
                         in.bool());
             case LIST_LOCKS ->
                 new Request.ListLocks(Fields.name(in), in.smallNumber(), Fields.optional(in, Fields::name));
-            case CHECK_SEQUENCER -> new Request.CheckSequencer(Values.sequencer(in));
+            case CHECK_SEQUENCER -> new Request.CheckSequencer(Values.readSequencer(in));
             case READ_FILE -> new Request.ReadFile(Fields.name(in));
             case GET_STAT -> new Request.GetStat(Fields.name(in), in.bool());
             case LIST_CHILDREN -> new Request.ListChildren(Fields.name(in), in.smallNumber(), in.text());
@@ -296,7 +299,7 @@ public final class RequestCodec {
                         Fields.name(in), in.bool(), Fields.optional(in, Values::position), in.smallNumber());
             case TRANSACTION ->
                 new Request.Transaction(
-                        Fields.list(in, TransactionFields::guard),
+                        Fields.list(in, TransactionFields::readGuard),
                         Fields.list(in, RequestCodec::readOperation),
                         Fields.list(in, RequestCodec::readOperation));
             case SET_ACL, SET_ACL_OF_TREE ->
@@ -314,7 +317,7 @@ public final class RequestCodec {
                         Fields.name(in),
                         Fields.list(in, HandleFields::mode),
                         Fields.list(in, Values::type),
-                        Fields.optional(in, HandleFields::creation),
+                        Fields.optional(in, HandleFields::readNodeCreation),
                         in.number());
             case CLOSE_HANDLE -> new Request.CloseHandle(HandleFields.id(in));
             case CACHED -> new Request.Cached(readCacheable(in));
@@ -326,10 +329,13 @@ public final class RequestCodec {
             case LIST_VERSIONS ->
                 new Request.ListVersions(
                         Fields.name(in), in.bool(), in.smallNumber(), Fields.optional(in, Values::position));
-            case READ_VERSION -> new Request.ReadVersion(Fields.name(in), HistoryFields.moment(in));
+            case READ_VERSION -> new Request.ReadVersion(Fields.name(in), HistoryFields.readMoment(in));
             case PLAN_ROLLBACK ->
                 new Request.PlanRollback(
-                        Fields.name(in), HistoryFields.moment(in), Fields.optional(in, WireReader::number), in.bool());
+                        Fields.name(in),
+                        HistoryFields.readMoment(in),
+                        Fields.optional(in, WireReader::number),
+                        in.bool());
             case REGISTER -> new Request.Register(Fields.name(in), Values.content(in));
             case TEST_ACL -> new Request.TestAcl(Fields.name(in), in.text(), in.optionalText());
             case MAKE_ACLS_STRICT -> new Request.CloseCell();
@@ -339,10 +345,10 @@ public final class RequestCodec {
             case LIST_SESSIONS_OF_ONE -> new Request.ListSessions(in.smallNumber(), in.text(), in.text());
             case LIST_DESCENDANTS ->
                 new Request.ListDescendants(Fields.name(in), in.text(), in.bool(), in.smallNumber(), in.text());
-            case CREATE_FILE -> LedgerFields.create(in);
-            case UPDATE_FILE -> LedgerFields.update(in);
+            case CREATE_FILE -> LedgerFields.readCreateFileRequest(in);
+            case UPDATE_FILE -> LedgerFields.readUpdateFileRequest(in);
             case RAISE_COUNTS -> new Request.RaiseCounts(Fields.name(in), in.number(), in.number());
-            case EXPECT -> LedgerFields.expect(in);
+            case EXPECT -> LedgerFields.readExpectRequest(in);
             case GET_USAGE -> new Request.GetUsage(in.optionalText(), in.text());
             case ADD_REPLICA -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());
             case REMOVE_REPLICA -> new Request.RemoveReplica(in.smallNumber(), in.bool());

@@ -10,7 +10,7 @@ import io.lockservice.wire.WireWriter;
 final class TransactionFields {
     private TransactionFields() {}
 
-    static void guard(WireWriter out, Request.Guard guard) {
+    static void writeGuard(WireWriter out, Request.Guard guard) {
         if (guard instanceof Request.Guard.Exists exists) {
             Fields.name(out.tag(1), exists.name());
             out.bool(exists.exists());
@@ -19,7 +19,7 @@ final class TransactionFields {
             Fields.optional(out, version.instance(), WireWriter::number);
             Fields.optional(out, version.contentGeneration(), WireWriter::number);
         } else if (guard instanceof Request.Guard.Valid valid) {
-            Values.sequencer(out.tag(3), valid.sequencer());
+            Values.writeSequencer(out.tag(3), valid.sequencer());
         } else if (guard instanceof Request.Guard.Alive alive) {
             out.tag(4).text(alive.session());
         } else if (guard instanceof Request.Guard.Epoch epoch) {
@@ -32,7 +32,7 @@ final class TransactionFields {
         }
     }
 
-    static Request.Guard guard(WireReader in) {
+    static Request.Guard readGuard(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
             case 1 -> new Request.Guard.Exists(Fields.name(in), in.bool());
@@ -41,7 +41,7 @@ final class TransactionFields {
                         Fields.name(in),
                         Fields.optional(in, WireReader::number),
                         Fields.optional(in, WireReader::number));
-            case 3 -> new Request.Guard.Valid(Values.sequencer(in));
+            case 3 -> new Request.Guard.Valid(Values.readSequencer(in));
             case 4 -> new Request.Guard.Alive(in.text());
             case 5 -> new Request.Guard.Epoch(in.number());
             case 6 -> new Request.Guard.Turn(Fields.optional(in, WireReader::number), in.number());

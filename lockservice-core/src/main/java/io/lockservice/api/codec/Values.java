@@ -30,7 +30,10 @@ public final class Values {
      */
     private static final int HAS_TIME = 0x20;
 
-    /** The first of three flags in one byte of an encoded stat. Earlier versions read that whole byte as "is ephemeral". */
+    /**
+     * A bit in the flags byte of an encoded stat: the node is ephemeral. Earlier releases know no other bit, and read the byte as a
+     * boolean.
+     */
     private static final int EPHEMERAL = 1;
 
     private static final int HAS_TIMES = 2;
@@ -67,7 +70,7 @@ public final class Values {
         };
     }
 
-    static void creation(WireWriter out, LockCreation creation) {
+    static void writeLockCreation(WireWriter out, LockCreation creation) {
         out.tag(
                 switch (creation) {
                     case EPHEMERAL -> 1;
@@ -76,7 +79,7 @@ public final class Values {
                 });
     }
 
-    static LockCreation creation(WireReader in) {
+    static LockCreation readLockCreation(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
             case 1 -> LockCreation.EPHEMERAL;
@@ -128,13 +131,13 @@ public final class Values {
         };
     }
 
-    static void sequencer(WireWriter out, Sequencer sequencer) {
+    static void writeSequencer(WireWriter out, Sequencer sequencer) {
         out.text(sequencer.name());
         mode(out, sequencer.mode());
         out.number(sequencer.instance()).number(sequencer.lockGeneration()).number(sequencer.token());
     }
 
-    static Sequencer sequencer(WireReader in) {
+    static Sequencer readSequencer(WireReader in) {
         return new Sequencer(in.text(), mode(in), in.number(), in.number(), in.number());
     }
 
@@ -149,36 +152,37 @@ public final class Values {
         return Content.inPieces(in.bytes());
     }
 
-    static void condition(WireWriter out, Condition condition) {
-        Fields.optional(out, condition.match(), (w, match) -> Fields.list(w, match, Values::version));
+    static void writeCondition(WireWriter out, Condition condition) {
+        Fields.optional(out, condition.match(), (w, match) -> Fields.list(w, match, Values::writeConditionVersion));
         out.bool(condition.mustBeAbsent()).bool(condition.mustExist());
     }
 
-    static Condition condition(WireReader in) {
-        return new Condition(Fields.optional(in, r -> Fields.list(r, Values::version)), in.bool(), in.bool());
+    static Condition readCondition(WireReader in) {
+        return new Condition(
+                Fields.optional(in, r -> Fields.list(r, Values::readConditionVersion)), in.bool(), in.bool());
     }
 
-    static void version(WireWriter out, Condition.Version version) {
+    static void writeConditionVersion(WireWriter out, Condition.Version version) {
         out.number(version.instance()).number(version.contentGeneration());
     }
 
-    static Condition.Version version(WireReader in) {
+    static Condition.Version readConditionVersion(WireReader in) {
         return new Condition.Version(in.number(), in.number());
     }
 
-    static void grant(WireWriter out, Grant grant) {
+    static void writeGrant(WireWriter out, Grant grant) {
         out.text(grant.name());
         mode(out, grant.mode());
         out.text(grant.session());
-        sequencer(out, grant.sequencer());
+        writeSequencer(out, grant.sequencer());
         out.number(grant.token()).number(grant.lockGeneration()).number(grant.instance());
     }
 
-    static Grant grant(WireReader in) {
-        return new Grant(in.text(), mode(in), in.text(), sequencer(in), in.number(), in.number(), in.number());
+    static Grant readGrant(WireReader in) {
+        return new Grant(in.text(), mode(in), in.text(), readSequencer(in), in.number(), in.number(), in.number());
     }
 
-    static void stat(WireWriter out, Stat stat) {
+    static void writeStat(WireWriter out, Stat stat) {
         out.text(stat.name());
         kind(out, stat.kind());
         out.tag((stat.ephemeral() ? EPHEMERAL : 0)
@@ -197,7 +201,7 @@ public final class Values {
         }
     }
 
-    static Stat stat(WireReader in) {
+    static Stat readStat(WireReader in) {
         String name = in.text();
         NodeKind kind = kind(in);
         int bits = in.tag();
@@ -256,7 +260,7 @@ public final class Values {
         out.number(event.revision()).number(event.index());
         out.tag(tagOf(event.type()) | (event.readAcl() == null ? 0 : HAS_ACL) | (event.time() == 0 ? 0 : HAS_TIME));
         out.optionalText(event.name());
-        Fields.optional(out, event.stat(), Values::stat);
+        Fields.optional(out, event.stat(), Values::writeStat);
         out.optionalText(event.session()).number(event.token());
         if (event.readAcl() != null) {
             out.text(event.readAcl());
@@ -296,7 +300,7 @@ public final class Values {
                 index,
                 typeOf(tag & ~(HAS_ACL | HAS_TIME)),
                 in.optionalText(),
-                Fields.optional(in, Values::stat),
+                Fields.optional(in, Values::readStat),
                 in.optionalText(),
                 in.number(),
                 (tag & HAS_ACL) == 0 ? null : in.text(),
@@ -324,7 +328,7 @@ public final class Values {
         };
     }
 
-    /** Writes the ACLs of a node or a rule. */
+    /** Writes the ACL names of a node or of an ACL rule. */
     public static void acls(WireWriter out, NamedAcls acls) {
         Fields.name(out, acls.name());
         out.optionalText(acls.read()).optionalText(acls.write()).optionalText(acls.change());

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param index the position among the events of that revision, from 1
  * @param type what happened
  * @param name the node, or null for {@link Type#SESSION_EXPIRED}
- * @param stat the node after the change. If the node is gone, it is null, or the last stat of a node with a ledger
+ * @param stat the node after the change. For a deleted node, this is its last stat if it had a {@linkplain Stat#ledger ledger}, and
+ *     otherwise null
  * @param session the session concerned, or null if the type has none
  * @param token the grant's token, or 0 if the type has none
- * @param readAcl the ACL that protected the node then. Null if there was none, without strict ACLs, and in clients
+ * @param readAcl the ACL that protected the node then. Null if there was none, or if the cell has no strict ACLs. Always null in clients
  * @param time when it happened, in milliseconds since 1970; 0 if the cell recorded no times then
  * @param principal who caused it; null if the cell did, or if that is unknown
  * @param client the display name of {@code session}, or null if it has none

@@ -13,13 +13,13 @@ public record SessionEvent(long seq, Notice notice) {
     public sealed interface Notice {}
 
     /**
-     * A cell event for this session: either one that a handle of the session asked for, or the grant of a lock for which the session had
-     * kept its queue entry.
+     * A cell event for this session. Either one of the session's handles has subscribed to it, or it reports the grant of a lock that the
+     * session requested with {@code keepPlace}.
      */
     public record Happened(Event event) implements Notice {}
 
     /**
-     * The session lost a lock that it held, or a queue entry that was to be kept.
+     * The session lost a lock that it held, or the queue entry of a request with {@code keepPlace}.
      *
      * @param name the lock's node
      * @param token the grant's token, or 0 for a queue entry

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision of the change. If the change is older than the history, this can be a later revision at which the file had
  *     this content
  * @param timeMs the time of the change, in milliseconds since 1970; 0 if unknown
- * @param principal who has made the change; null if unknown, or if the cell has
+ * @param principal who has made the change; null if unknown, or if the cell made it itself
  * @param length the length of the content, in bytes
  * @param checksum as in a stat
  * @param isCurrent whether this is the newest version of the name

@@ -35,7 +35,7 @@ public record RollbackStep(
         }
     }
 
-    /** Returns a copy without the content, for a step that is only listed. */
+    /** Returns a copy without the content, for a step that a plan shows but does not execute in its first transaction. */
     public RollbackStep withoutContent() {
         return new RollbackStep(name, action, kind, revision, current, null);
     }

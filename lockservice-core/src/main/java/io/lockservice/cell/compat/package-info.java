@@ -1,5 +1,5 @@
 /**
- * Preserves how the commands of released versions behave. These rules are part of the format of the log: never change them, and add no case
+ * Preserves how the commands of released versions behave. That behaviour is part of the format of the log: never change it, and add no case
  * for a new request.
  */
 @NullMarked

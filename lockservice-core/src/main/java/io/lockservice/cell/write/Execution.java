@@ -143,7 +143,7 @@ public final class Execution {
             change.applyBy(Feature.OWNERS.rules());
             sessions.takeMore(next.turn(), change);
             acls.endRevokedWaits(change);
-            locks.grantMore(change);
+            locks.grantNextChunk(change);
         }
     }
 

@@ -83,7 +83,7 @@ final class LedgerWrites {
             return new Reply.Failed(Queries.notAFile(node.name()));
         }
         Ledger ledger = request instanceof Request.RaiseCounts raise
-                ? node.ledgerOrNew().raisedTo(raise.contentWrites(), raise.childrenCreated())
+                ? node.ledgerOrNew().withCountsAtLeast(raise.contentWrites(), raise.childrenCreated())
                 : node.ledgerOrNew().withAttributes(request.attributes(), content == null);
         Reply tooLarge = tooLarge(node.name(), ledger);
         if (tooLarge != null) {

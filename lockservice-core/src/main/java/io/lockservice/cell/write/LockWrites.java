@@ -46,7 +46,7 @@ final class LockWrites {
                 actor);
         Node node = state.namespace().find(name);
         if (node == null) {
-            return acquireNew(request, newWaiter, change);
+            return createNodeAndAcquire(request, newWaiter, change);
         }
         Lock.Hold ownHold =
                 state.sessions().of(session).held().contains(name) ? node.lock().holdOf(session) : null;
@@ -103,7 +103,7 @@ final class LockWrites {
                 -1);
     }
 
-    private Reply acquireNew(Request.Acquire request, Lock.Waiting newWaiter, Change change) {
+    private Reply createNodeAndAcquire(Request.Acquire request, Lock.Waiting newWaiter, Change change) {
         Name name = request.name();
         if (request.create() == LockCreation.NEVER) {
             return new Reply.Failed(Problem.noSuchNode(name));
@@ -134,7 +134,7 @@ final class LockWrites {
                         ? List.of()
                         : new WaitCycle(state).closedBy(name, newWaiter, lock.positionOf(queueEntry) - 1);
                 if (!cycle.isEmpty()) {
-                    return deadlock(newWaiter, name, cycle, change);
+                    return refuseAsDeadlock(newWaiter, name, cycle, change);
                 }
                 state.waitAnew(name, queueEntry, newWaiter, change);
                 return new Reply.Queued(lock.positionOf(queueEntry));
@@ -148,7 +148,7 @@ final class LockWrites {
             int waitersAhead = state.namespace().at(name).lock().queue().size();
             List<Problem.Waiting> cycle = new WaitCycle(state).closedBy(name, newWaiter, waitersAhead);
             if (!cycle.isEmpty()) {
-                return deadlock(newWaiter, name, cycle, change);
+                return refuseAsDeadlock(newWaiter, name, cycle, change);
             }
             Lock.Waiting taken = state.enqueue(name, newWaiter, change);
             return new Reply.Queued(state.namespace().at(name).lock().positionOf(taken));
@@ -156,7 +156,8 @@ final class LockWrites {
         return refuse(newWaiter, name, "others hold the lock; wait for it with waitMs, or ask again later", change);
     }
 
-    private static Reply deadlock(Lock.Waiting newWaiter, Name name, List<Problem.Waiting> cycle, Change change) {
+    private static Reply refuseAsDeadlock(
+            Lock.Waiting newWaiter, Name name, List<Problem.Waiting> cycle, Change change) {
         change.event(Event.Type.LOCK_REQUESTED, name, newWaiter.session(), 0);
         return new Reply.Failed(new Problem(
                 ProblemCode.DEADLOCK,
@@ -205,8 +206,10 @@ final class LockWrites {
         return new Reply.ForceReleased(holders);
     }
 
-    /** Grants locks to the next chunk of waiters. Earlier commands leave such work if they have too many grants to make at once. */
-    void grantMore(Change change) {
+    /**
+     * Grants locks to the next chunk of waiters. This continues the work of an earlier command that had too many grants to make at once.
+     */
+    void grantNextChunk(Change change) {
         int size = state.pendingWork().chunkSize();
         for (Name name : state.pendingWork().grants().limit(size).toList()) {
             state.settle(name, change);

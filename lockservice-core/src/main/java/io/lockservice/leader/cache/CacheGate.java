@@ -442,7 +442,7 @@ public final class CacheGate implements Duty {
 
     /** The leader does not rest while a client still has to drop entries, or a command waits for that. */
     @Override
-    public long restNanos(long nowNanos) {
+    public long nanosUntilDue(long nowNanos) {
         return waiting.isEmpty()
                         && held.isEmpty()
                         && failoverAcks.isEmpty()

@@ -64,7 +64,7 @@ public final class LockDelays implements Duty {
     }
 
     @Override
-    public long restNanos(long nowNanos) {
-        return deadlines.restNanos(nowNanos);
+    public long nanosUntilDue(long nowNanos) {
+        return deadlines.nanosUntilDue(nowNanos);
     }
 }

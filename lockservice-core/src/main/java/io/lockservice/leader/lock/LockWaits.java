@@ -205,8 +205,8 @@ public final class LockWaits implements Duty {
     }
 
     @Override
-    public long restNanos(long nowNanos) {
-        return deadlines.restNanos(nowNanos);
+    public long nanosUntilDue(long nowNanos) {
+        return deadlines.nanosUntilDue(nowNanos);
     }
 
     private List<Wait> take(Place place) {

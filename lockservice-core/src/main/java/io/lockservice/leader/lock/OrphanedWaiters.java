@@ -94,7 +94,7 @@ public final class OrphanedWaiters implements Duty {
     }
 
     @Override
-    public long restNanos(long nowNanos) {
-        return deadlines.restNanos(nowNanos);
+    public long nanosUntilDue(long nowNanos) {
+        return deadlines.nanosUntilDue(nowNanos);
     }
 }

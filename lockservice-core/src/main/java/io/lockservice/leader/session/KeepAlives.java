@@ -197,8 +197,8 @@ public final class KeepAlives implements Duty {
     }
 
     @Override
-    public long restNanos(long nowNanos) {
-        return deadlines.restNanos(nowNanos);
+    public long nanosUntilDue(long nowNanos) {
+        return deadlines.nanosUntilDue(nowNanos);
     }
 
     private void answer(Parked entry, long nowNanos) {

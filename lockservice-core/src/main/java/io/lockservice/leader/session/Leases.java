@@ -187,9 +187,9 @@ public final class Leases {
         return noted == null ? leftMs : Math.min(leftMs, noted);
     }
 
-    /** The time until the next lease runs out, see {@link Deadlines#restNanos}. */
-    public long restNanos(long nowNanos) {
-        return deadlines.restNanos(counted(nowNanos));
+    /** The time until the next lease runs out, see {@link Deadlines#nanosUntilDue}. */
+    public long nanosUntilDue(long nowNanos) {
+        return deadlines.nanosUntilDue(counted(nowNanos));
     }
 
     /** Returns up to {@code limit} sessions whose leases have run out, and marks them as ending. */

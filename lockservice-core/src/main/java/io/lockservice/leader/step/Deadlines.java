@@ -89,7 +89,7 @@ public final class Deadlines<K> {
     /** Removes and returns up to {@code limit} keys that are due at {@code nowNanos}, earliest first. */
     public List<K> takeDue(long nowNanos, int limit) {
         List<K> taken = new ArrayList<>();
-        for (int moved = 0; taken.size() < limit && moved < MOST_MOVED && restNanos(nowNanos) <= 0; ) {
+        for (int moved = 0; taken.size() < limit && moved < MOST_MOVED && nanosUntilDue(nowNanos) <= 0; ) {
             Deadline<K> first = inOrder.first();
             inOrder.remove(first);
             if (first.number == first.placedNumber) {
@@ -107,7 +107,7 @@ public final class Deadlines<K> {
      * Returns the time until {@link #takeDue} has work, or {@link Long#MAX_VALUE} if there is no key. The result is never later
      * than the earliest deadline, and is not positive if a key is due.
      */
-    public long restNanos(long nowNanos) {
+    public long nanosUntilDue(long nowNanos) {
         return inOrder.isEmpty() ? Long.MAX_VALUE : inOrder.first().placedNanos - nowNanos;
     }
 

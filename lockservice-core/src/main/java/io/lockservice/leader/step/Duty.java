@@ -9,7 +9,7 @@ public interface Duty {
     default void tick(long nowNanos) {}
 
     /** The time until {@link #tick} has work. Work that is due at most twice a second needs none, because the replica wakes more often. */
-    default long restNanos(long nowNanos) {
+    default long nanosUntilDue(long nowNanos) {
         return Long.MAX_VALUE;
     }
 

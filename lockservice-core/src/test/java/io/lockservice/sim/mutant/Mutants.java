@@ -70,8 +70,8 @@ final class Mutants {
             new Mutant(
                     "a leader counts its own vote before it is durable",
                     "paxos/Leader",
-                    "host.whenDurable(() -> vote(self, entry.slot()));",
-                    "vote(self, entry.slot());"),
+                    "host.whenDurable(() -> countVote(self, entry.slot()));",
+                    "countVote(self, entry.slot());"),
             new Mutant(
                     "forgets its promise at a restart",
                     "paxos/Paxos",
@@ -136,7 +136,7 @@ final class Mutants {
             new Mutant(
                     "an acceptor forgets at a restart the lease it granted",
                     "paxos/Acceptor",
-                    "grant(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);",
+                    "grantLeaseTo(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);",
                     ""),
             new Mutant(
                     "an acceptor breaks the lease it granted",
@@ -156,13 +156,13 @@ final class Mutants {
             new Mutant(
                     "an acceptor forgets that an earlier process granted longer leases",
                     "paxos/Acceptor",
-                    "grant(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);",
-                    "grant(journaledPromise.replicaId(), settings.get(PAXOS_LEASE_MS), nowNanos);"),
+                    "grantLeaseTo(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);",
+                    "grantLeaseTo(journaledPromise.replicaId(), settings.get(PAXOS_LEASE_MS), nowNanos);"),
             new Mutant(
                     "an acceptor grants a shorter lease than it says",
                     "paxos/Acceptor",
-                    "grant(from, grantedLeaseMs, nowNanos);",
-                    "grant(from, grantedLeaseMs / 2, nowNanos);"),
+                    "grantLeaseTo(from, grantedLeaseMs, nowNanos);",
+                    "grantLeaseTo(from, grantedLeaseMs / 2, nowNanos);"),
             new Mutant(
                     "a leader trusts a clock that stood still", "paxos/Leadership", "leader.loseLease(nowNanos);", ""),
             new Mutant(
@@ -174,7 +174,7 @@ final class Mutants {
             new Mutant(
                     "a replica at rest waits for a message",
                     "replica/DeadlineCheckSchedule",
-                    "Math.max(tickNanos, Math.min(restNanos, LONGEST_REST_NANOS));",
+                    "Math.max(tickNanos, Math.min(nanosUntilDue, LONGEST_REST_NANOS));",
                     "3_600_000_000_000L;"),
             new Mutant(
                     "a rest counts as time for which the leader was held up",
@@ -411,7 +411,7 @@ final class Mutants {
             new Mutant(
                     "later slots are decided before a change of members is",
                     "paxos/Leader",
-                    "            barrierSlot = entry.slot();",
+                    "            openReconfigurationSlot = entry.slot();",
                     ""),
             new Mutant(
                     "a replica votes after it lost its data",

@@ -64,8 +64,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     private static final long STALL_THRESHOLD_NANOS = 250_000_000;
 
     /**
-     * The minimum and maximum time for which the driver only reads its sockets after a stall. Within these bounds it reads for a tenth of
-     * the stall, to learn which clients have disconnected before it executes their requests.
+     * After a stall of the process, the driver only reads its sockets for a while, so that it executes no requests of clients that have
+     * disconnected. That phase lasts a tenth of the stall, but at least this long, and at most {@link #MAX_READ_AFTER_STALL_MS}.
      */
     private static final long MIN_READ_AFTER_STALL_MS = 20;
 
@@ -74,7 +74,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** The replica warns if the times that the cell records are at least this far ahead of its own clock. */
     private static final long CLOCK_SKEW_WARNING_MS = 60_000;
 
-    /** How long a replica that cannot apply a command waits for its disk before it ends. */
+    /** If a command cannot be applied, the replica stops. This is how long it then waits for its last journal records to become durable. */
     private static final long FINAL_SYNC_TIMEOUT_MS = 10_000;
 
     private static final long MIB = 1 << 20;
@@ -99,11 +99,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final CheckpointWaits checkpointWaits;
     private final EventCallbacks watches = new EventCallbacks();
     private final RevisionWaits revisionWaits = new RevisionWaits();
-    private Runnable afterStep = () -> {};
-    private volatile Supplier<String> otherWarning = () -> "";
+    private Runnable afterStepAction = () -> {};
+    private volatile Supplier<String> extraWarningSource = () -> "";
     private final NewestEvents newestEvents = new NewestEvents();
-    private Consumer<List<String>> sessionsEnded = sessions -> {};
-    private List<Input> inbox = new ArrayList<>();
+    private Consumer<List<String>> endedSessionsListener = sessions -> {};
+    private List<Input> pendingInputs = new ArrayList<>();
 
     /** Calls whose clients have disconnected since the last iteration. */
     private final Set<Long> abandonedCallIds = new LinkedHashSet<>();
@@ -119,20 +119,20 @@ public final class ReplicaDriver implements ReplicaCalls {
     private boolean stopped;
     private long lastCallId;
     private long fetchedBytes;
-    private volatile boolean installing;
+    private volatile boolean isInstallingCheckpoint;
     private final CheckpointStorage.Incoming fetchListener = new Incoming();
     private final ClockComparison clocks = new ClockComparison(System::nanoTime, System::currentTimeMillis);
-    private final Alarm alarm;
+    private final Alarm stepAlarm;
     private long heapLimitBytes;
     private boolean heapWasNearlyFull;
 
-    /** The failure that has stopped the replica. It is reported once the journal has synced up to {@link #lastSequence}. */
+    /** The failure that has stopped the replica. It is reported once the journal has synced up to {@link #finalJournalSequence}. */
     private @Nullable CommandFailed unreportedFailure;
 
-    private long lastSequence;
+    private long finalJournalSequence;
 
     private boolean hasHadAcls;
-    private volatile long timeAheadMs;
+    private volatile long cellTimeAheadMs;
     private volatile ReplicaStatus status;
     private volatile Configuration configuration;
     private String loggedMembers = "";
@@ -158,7 +158,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.peers = parts.peers();
         this.checkpoints = parts.checkpoints();
         this.checkpointWaits = new CheckpointWaits(checkpoints, () -> addInput(new Input.CheckpointWanted()));
-        this.alarm = new Alarm(vertx, this::scheduleStep);
+        this.stepAlarm = new Alarm(vertx, this::scheduleStep);
         this.divergenceHandler = divergenceHandler;
         this.onFailure = onFailure;
         this.leaderLog = new LeaderLog(replica.id());
@@ -179,7 +179,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         @Override
         public void installed(CheckpointName name, RestoredCheckpoint restored) {
             LOG.log(Level.INFO, "fetched a checkpoint from a peer: {0}", name);
-            installing = false;
+            isInstallingCheckpoint = false;
             addInput(new Input.CheckpointInstalled(name, restored));
         }
 
@@ -189,7 +189,7 @@ public final class ReplicaDriver implements ReplicaCalls {
                     Level.WARNING,
                     "could not install a checkpoint of a peer; fetching another one in a few seconds: {0}",
                     reason);
-            installing = false;
+            isInstallingCheckpoint = false;
             addInput(new Input.TransferFailed(name, reason));
         }
     }
@@ -215,7 +215,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Sets the one action that runs after each step, before any caller gets an answer of that step. Call on the event loop. */
     public void afterEachStep(Runnable action) {
-        afterStep = action;
+        afterStepAction = action;
     }
 
     /** Decides whether to accept a peer's messages, see {@link CellIdentity#judge}. Call on the event loop, before {@link #received}. */
@@ -223,7 +223,10 @@ public final class ReplicaDriver implements ReplicaCalls {
         return replica.identity().judge(sender, messages);
     }
 
-    /** Accepts messages from a peer, with the incarnation of its data and its version. Call on the event loop. */
+    /**
+     * Accepts messages from the peer {@code from}. {@code dataIncarnation} identifies the peer's data directory, and {@code version} is its
+     * protocol version. Call on the event loop.
+     */
     public void received(int from, long dataIncarnation, int version, List<Message> messages) {
         for (Message message : messages) {
             addInput(new Input.Received(from, dataIncarnation, version, message));
@@ -233,18 +236,18 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Called on the event loop when everything up to {@code sequence} is durable. */
     public void durable(long sequence) {
         addInput(new Input.Durable(sequence));
-        if (sequence >= lastSequence) {
+        if (sequence >= finalJournalSequence) {
             reportFailure();
         }
     }
 
     /** Called on the event loop when the amount of free disk space has changed. */
-    public void diskRoom(DiskSpace room) {
+    public void onDiskSpaceChanged(DiskSpace room) {
         addInput(new Input.DiskRoomChanged(room));
     }
 
-    /** Reports whether the disk has room for an early checkpoint. Call on the event loop. */
-    public void spareRoom(boolean hasSpareRoom) {
+    /** Tells the replica whether the disk has room for an extra checkpoint, before one is due. Call on the event loop. */
+    public void onSpareDiskRoomChanged(boolean hasSpareRoom) {
         addInput(new Input.SpareRoomChanged(hasSpareRoom));
     }
 
@@ -277,8 +280,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     public Runnable callOn(
             long orderingKey, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
         AtomicLong callId = new AtomicLong();
-        onLoop(() -> callId.set(registerCall(orderingKey, call, timeoutMs, maxStaleMs, answer)));
-        return () -> onLoop(() -> abandonCall(callId.get()));
+        runOnLoop(() -> callId.set(registerCall(orderingKey, call, timeoutMs, maxStaleMs, answer)));
+        return () -> runOnLoop(() -> abandonCall(callId.get()));
     }
 
     private long registerCall(
@@ -304,14 +307,14 @@ public final class ReplicaDriver implements ReplicaCalls {
     public Runnable watch(Request.ReadEvents eventFilter, LongConsumer happened) {
         AtomicReference<@Nullable Runnable> end = new AtomicReference<>();
         AtomicBoolean ended = new AtomicBoolean();
-        onLoop(() -> {
+        runOnLoop(() -> {
             if (!ended.get()) {
                 end.set(watches.add(eventFilter, happened));
             }
         });
         return () -> {
             ended.set(true);
-            onLoop(() -> {
+            runOnLoop(() -> {
                 Runnable remove = end.getAndSet(null);
                 if (remove != null) {
                     remove.run();
@@ -322,19 +325,19 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public Runnable whenApplied(long revision, Runnable then) {
-        onLoop(() -> {
+        runOnLoop(() -> {
             if (status.revision() >= revision) {
                 then.run();
             } else {
                 revisionWaits.add(revision, then);
             }
         });
-        return () -> onLoop(() -> revisionWaits.remove(revision, then));
+        return () -> runOnLoop(() -> revisionWaits.remove(revision, then));
     }
 
-    private void onLoop(Runnable action) {
-        // Compares threads and not contexts: each HTTP request has a copy of the context, and a worker has that of its
-        // caller.
+    private void runOnLoop(Runnable action) {
+        // Compare threads, not Vert.x contexts. A context does not identify the event loop: each HTTP request has a
+        // copy of the context, and a worker thread has the context of its caller.
         if (Thread.currentThread() == loopThread) {
             action.run();
         } else {
@@ -371,12 +374,12 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Whether this replica is reading a peer's checkpoint into memory, which takes long for a large one. Any thread. */
     public boolean isInstalling() {
-        return installing;
+        return isInstallingCheckpoint;
     }
 
     /**
-     * Takes a checkpoint. If the state differs from that of the majority, neither this replica nor a peer may start
-     * from it. Then the log is kept instead, and only a waiting backup gets a checkpoint.
+     * Writes a checkpoint, unless this replica's data has diverged from the majority's. No replica may start from diverged data. So a
+     * diverged replica keeps its log, and writes a checkpoint only if a backup is waiting for one.
      */
     private void takeCheckpoint(Checkpoint checkpoint, KeptCheckpoints kept) {
         if (!divergenceHandler.keepsLog()) {
@@ -457,7 +460,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public void onSessionsEnded(Consumer<List<String>> action) {
-        sessionsEnded = action;
+        endedSessionsListener = action;
     }
 
     @Override
@@ -483,19 +486,19 @@ public final class ReplicaDriver implements ReplicaCalls {
                         divergenceHandler.warning(),
                         diskWarning(),
                         clockWarning(),
-                        otherWarning.get(),
+                        extraWarningSource.get(),
                         status.heap().isNearlyFull() ? heapWarning() : "")
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining(". "));
     }
 
-    /** Adds the text of {@code source} to {@link #warning}, in place of any earlier source. Any thread may call the source. */
-    public void alsoWarnOf(Supplier<String> source) {
-        otherWarning = source;
+    /** Sets a source of additional text for {@link #warning}, and replaces any earlier source. Any thread may call the source. */
+    public void setExtraWarningSource(Supplier<String> source) {
+        extraWarningSource = source;
     }
 
     private String clockWarning() {
-        long aheadMs = timeAheadMs;
+        long aheadMs = cellTimeAheadMs;
         return aheadMs < CLOCK_SKEW_WARNING_MS
                 ? ""
                 : "The times that the cell records are " + aheadMs / 1000
@@ -515,7 +518,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         long limitBytes = StateHeapLimit.limitBytes();
         if (isStarted && limitBytes != heapLimitBytes) {
             heapLimitBytes = limitBytes;
-            inbox.add(new Input.HeapLimit(limitBytes));
+            pendingInputs.add(new Input.HeapLimit(limitBytes));
         }
     }
 
@@ -539,7 +542,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         if (stopped) {
             return;
         }
-        inbox.add(input);
+        pendingInputs.add(input);
         scheduleStep();
     }
 
@@ -559,12 +562,12 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /**
-     * Returns the inputs of this iteration. Disconnected clients come first, so that nothing is done for them. Calls that
-     * arrived in this same iteration from clients that are gone are left out.
+     * Returns the inputs of this iteration. Notices of disconnected clients come before the calls, so that no work is done for those
+     * clients. If a client has both called and disconnected since the last iteration, its call is left out.
      */
     private List<Input> takeInputs() {
-        List<Input> arrivedInputs = inbox;
-        inbox = new ArrayList<>();
+        List<Input> arrivedInputs = pendingInputs;
+        pendingInputs = new ArrayList<>();
         if (!abandonedCallIds.isEmpty()) {
             arrivedInputs.removeIf(
                     input -> input instanceof Input.Called called && abandonedCallIds.remove(called.callId()));
@@ -602,8 +605,8 @@ public final class ReplicaDriver implements ReplicaCalls {
         try {
             lastStepNanos = clocks.nanos();
             updateHeapLimit();
-            carryOut(step());
-            alarm.set(replica.dueNanos());
+            carryOut(stepReplica());
+            stepAlarm.set(replica.dueNanos());
             leaderLog.look(status);
             versionLog.look(status);
             warnIfHeapIsNearlyFull();
@@ -621,8 +624,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     private void failAfterLastRecords(CommandFailed failed) {
         try {
             List<Effect.Persist> last = replica.lastRecords();
-            lastSequence = last.get(last.size() - 1).sequence();
-            store.submit(last.stream().map(Effect.Persist::record).toList(), lastSequence);
+            finalJournalSequence = last.get(last.size() - 1).sequence();
+            store.submit(last.stream().map(Effect.Persist::record).toList(), finalJournalSequence);
             vertx.setTimer(FINAL_SYNC_TIMEOUT_MS, late -> reportFailure());
             unreportedFailure = failed;
             stop();
@@ -640,9 +643,9 @@ public final class ReplicaDriver implements ReplicaCalls {
         }
     }
 
-    private List<Effect> step() {
+    private List<Effect> stepReplica() {
         List<Effect> effects = replica.step(takeInputs(), clocks.nanos(), clocks.wallMs());
-        timeAheadMs = replica.state().timeMs() - clocks.wallMs();
+        cellTimeAheadMs = replica.state().timeMs() - clocks.wallMs();
         hasHadAcls = hasHadAcls || replica.hasAcls();
         if (!replica.identity().id().equals(status.cellId())) {
             peers.cellId(replica.identity().id());
@@ -651,7 +654,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         // answer.
         status = replica.status();
         newestEvents.stepped(effects, status.revision());
-        afterStep.run();
+        afterStepAction.run();
         return effects;
     }
 
@@ -677,7 +680,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             } else if (effect instanceof Effect.OfCheckpoints ofCheckpoints) {
                 carryOut(ofCheckpoints);
             } else if (effect instanceof Effect.Happened now) {
-                sessionsEnded.accept(now.endedSessions());
+                endedSessionsListener.accept(now.endedSessions());
                 if (now.replaced()) {
                     watches.everything();
                 } else {
@@ -735,7 +738,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         } else if (effect instanceof Effect.StoreChunk store) {
             checkpoints.store(store.chunk(), fetchListener);
         } else if (effect instanceof Effect.InstallCheckpoint install) {
-            installing = true;
+            isInstallingCheckpoint = true;
             checkpoints.install(install.name(), fetchListener);
         } else {
             throw new InvariantViolation(Check.noCaseFor(effect));
@@ -800,7 +803,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             StateHeapLimit.leave();
         }
         stopped = true;
-        alarm.cancel();
+        stepAlarm.cancel();
         status = status.stopped("this replica has stopped; its log says why");
         List<Consumer<Answer>> waiting = List.copyOf(openCalls.values());
         openCalls.clear();

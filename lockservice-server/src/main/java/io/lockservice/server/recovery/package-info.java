@@ -3,7 +3,7 @@
  * {@code docs/changing/formats.md} lists the decisions. A process may die at any step, and the next one continues from there.
  *
  * <p>A start has these steps: {@link io.lockservice.server.recovery.Recovery} opens the directory,
- * {@link io.lockservice.server.recovery.MajorityStateFetch} replaces a state that differs, and
+ * {@link io.lockservice.server.recovery.MajorityStateFetch} replaces data that differs from the majority's, and
  * {@link io.lockservice.server.recovery.RecoveredData} chooses what the replica reads.
  */
 @NullMarked

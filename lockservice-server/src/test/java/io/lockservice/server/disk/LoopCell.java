@@ -108,7 +108,7 @@ final class LoopCell implements AutoCloseable {
 
     /** Tells a replica how much space its disk has. */
     void tellRoom(int id, DiskSpace room) {
-        context.runOnContext(onLoop -> driver(id).diskRoom(room));
+        context.runOnContext(onLoop -> driver(id).onDiskSpaceChanged(room));
     }
 
     /** The replica that leads and serves; 0 if there is none. */

@@ -75,7 +75,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         return at(addresses())
                 .followLeader(!options.stale().isGiven())
                 .cellId(options.cellId(console))
-                .cellChangesTo(console::note);
+                .cellChangeListener(console::note);
     }
 
     /** A command that asks each replica once reports a silent one soon, unless the user has allowed more time. */

@@ -87,7 +87,7 @@ public final class SessionKeeper {
      */
     public Future<Void> closeAfter(Future<?> work) {
         return close(last -> {
-            last.protect(work);
+            last.keepLocksUntil(work);
             last.stopRenewal();
             return client.loop().within(last.remainingMs(), work);
         });

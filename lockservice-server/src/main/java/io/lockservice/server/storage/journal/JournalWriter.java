@@ -56,11 +56,13 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     /** The message of the last failed read. Only the reading thread uses it. */
     private String lastReadError = "";
 
-    private volatile boolean parked;
+    private volatile boolean isWriterParked;
     private volatile boolean closing;
     private volatile JournalCounters appended = new JournalCounters(0, 0, 0);
 
-    /** Records that were submitted together. If {@code dropSlot} is not 0, a request to drop entries instead. */
+    /**
+     * One item of the writer's queue: records to append together or, if {@code dropSlot} is not 0, a request to call {@link Journal#drop}.
+     */
     private record Submission(List<LogRecord> records, long upToSequence, long bytes, long dropSlot) {}
 
     /**
@@ -84,7 +86,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     }
 
     /** Passes the duration of each append, in nanoseconds, to {@code appended}. Call this before {@link #start}. */
-    public void measure(LongConsumer appended) {
+    public void setAppendDurationListener(LongConsumer appended) {
         durationCallback = appended;
     }
 
@@ -115,29 +117,30 @@ public final class JournalWriter implements LogStore, AutoCloseable {
             bytes += sizeOf(record);
         }
         queuedBytes.addAndGet(bytes);
-        add(new Submission(records, upToSequence, bytes, 0));
+        enqueue(new Submission(records, upToSequence, bytes, 0));
     }
 
     /** Calls {@link Journal#drop} after everything that was submitted before. */
     @Override
     public void drop(long slot) {
         if (!failed.get()) {
-            add(new Submission(List.of(), 0, 0, slot));
+            enqueue(new Submission(List.of(), 0, 0, slot));
         }
     }
 
-    private void add(Submission submitted) {
+    private void enqueue(Submission submitted) {
         queue.add(submitted);
-        if (parked) {
+        if (isWriterParked) {
             LockSupport.unpark(thread);
         }
     }
 
     /**
-     * Calls {@link Journal#read} and passes the entries to {@code answer}. If too many reads are waiting, there is no
-     * answer, and the lagging peer asks again. If the disk cannot return the entries, the answer is empty, as if they
-     * had been dropped: the peer then gets a checkpoint or asks another replica. This replica keeps running, because it
-     * has all it needs in memory. Its next start detects the damage.
+     * Calls {@link Journal#read} and passes the entries to {@code answer}. If too many reads are waiting, there is no answer, and the
+     * lagging peer asks again.
+     *
+     * <p>If the disk cannot return the entries, the answer is empty, as if they had been dropped: the peer then gets a checkpoint or asks
+     * another replica. This replica keeps running, because it has all it needs in memory. Its next start detects the damage.
      */
     @Override
     public void read(long fromSlot, int maxBytes, Consumer<List<LogEntry>> answer) {
@@ -168,14 +171,14 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         journal.giveUpWaiting();
         LockSupport.unpark(thread);
         readExecutor.shutdown();
-        boolean interrupted = awaitEnd();
+        boolean interrupted = awaitThreadsEnded();
         journal.close();
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private boolean awaitEnd() {
+    private boolean awaitThreadsEnded() {
         boolean interrupted = false;
         while (true) {
             try {
@@ -192,7 +195,9 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     private void run() {
         List<LogRecord> batch = new ArrayList<>();
         try {
-            for (Submission first = next(); first != null && !failed.get(); first = next()) {
+            for (Submission first = awaitNextSubmission();
+                    first != null && !failed.get();
+                    first = awaitNextSubmission()) {
                 if (first.dropSlot() > 0) {
                     journal.drop(first.dropSlot());
                 } else {
@@ -234,13 +239,13 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     }
 
     /** Waits for the next submission. Null if the writer is closing and the queue is empty. */
-    private @Nullable Submission next() {
+    private @Nullable Submission awaitNextSubmission() {
         Submission first = queue.poll();
         while (first == null) {
             boolean wasClosing = closing;
             // Set this before checking the queue again. A thread that adds a submission after the check then sees it
             // and wakes this thread.
-            parked = true;
+            isWriterParked = true;
             first = queue.poll();
             if (first == null && wasClosing) {
                 return null;
@@ -248,7 +253,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
             if (first == null) {
                 LockSupport.park(this);
             }
-            parked = false;
+            isWriterParked = false;
         }
         return first;
     }

@@ -1,4 +1,7 @@
-/** The logins of ZooKeeper clients, and the ACLs of znodes. They never change who a client is for the cell's own ACLs and quotas. */
+/**
+ * The logins of ZooKeeper clients, and the ACLs of znodes. A ZooKeeper login never changes the principal to which the cell's own ACLs and
+ * quotas apply.
+ */
 @NullMarked
 package io.lockservice.server.zookeeper.auth;
 

@@ -36,7 +36,7 @@ class JournalWriterTest {
 
     @BeforeEach
     void start() {
-        writer.measure(durations::add);
+        writer.setAppendDurationListener(durations::add);
         writer.start(heard::durable, heard::failed);
     }
 

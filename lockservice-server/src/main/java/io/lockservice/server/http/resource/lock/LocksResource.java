@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@code /v1/locks}: acquires, releases and shows locks. If {@code hasTeamRights} is true, the replicated state decides who may
- * force a release. Otherwise only operators may.
+ * Handles {@code /v1/locks}: acquires, releases and shows locks. If {@code hasTeamRights} is true, the state machine checks the caller's
+ * permission to force a release. Otherwise only operators may force one.
  */
 public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaView replica) {
     /**
@@ -107,8 +107,8 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                 new Request.GetLock(exchange.name(), entries),
                 maxStaleMs,
                 Reply.LockState.class,
-                (answer, lock) ->
-                        send(exchange, answer, List.of(lock), json -> LockJson.state(json, lock, replica::originOf)));
+                (answer, lock) -> sendWithOrigins(
+                        exchange, answer, List.of(lock), json -> LockJson.state(json, lock, replica::originOf)));
     }
 
     private static int parseMaxEntries(Query query) {
@@ -116,10 +116,11 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     }
 
     /**
-     * Sends the reply, after a short wait if this replica does not know all of its sessions yet. The replica adds each session's origin
-     * from its own state, because the leader's answer lacks it.
+     * Sends a reply that shows locks, with the origin (host and address) of each session. The leader's answer lacks the origins, so this
+     * replica looks them up. If it lags and does not know one of the sessions yet, it first waits up to {@link #CATCH_UP_TIMEOUT_MS}.
      */
-    private void send(Exchange exchange, Answer answer, List<Reply.LockState> locks, JsonText.Writing fields) {
+    private void sendWithOrigins(
+            Exchange exchange, Answer answer, List<Reply.LockState> locks, JsonText.Writing fields) {
         Runnable send = () -> exchange.sendJson(200, answer, fields);
         if (replica.status().revision() < answer.revision() && locks.stream().anyMatch(this::hasUnknownSession)) {
             exchange.whenApplied(answer.revision(), CATCH_UP_TIMEOUT_MS, send);
@@ -149,8 +150,8 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     }
 
     /**
-     * Replies with a page of locks. If a page is empty and more follow, this replica reads the next page itself, because the caller must
-     * not see the cursor of an empty page.
+     * Replies with a page of locks. If a page is empty and more follow, this replica reads the next page itself, because the cursor of an
+     * empty page may name a lock that the caller may not read.
      */
     private void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
         exchange.read(request, maxStaleMs, Reply.LockPage.class, (answer, page) -> {
@@ -163,7 +164,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                         maxStaleMs);
                 return;
             }
-            send(exchange, answer, page.locks(), json -> {
+            sendWithOrigins(exchange, answer, page.locks(), json -> {
                 JsonText.objects(
                         json, "locks", page.locks(), (each, lock) -> LockJson.state(each, lock, replica::originOf));
                 Cursor.next(json, page.next());
