@@ -88,7 +88,7 @@ public final class EditCommand extends CellCommand {
         if (status == 0 && isHasty) {
             console()
                     .note(
-                            "the editor ended at once. If its window is still open, let it wait, as in `EDITOR='code --wait'`. "
+                            "the editor ended at once. If its window is still open, let it wait, as in EDITOR='code --wait'. "
                                     + whereTheTextIs(draft));
         } else {
             draft.delete();

@@ -171,7 +171,7 @@ final class HealthOptions {
         Matcher header = HEADER.matcher(line.strip());
         if (!header.matches()) {
             throw CommandFailure.usage(
-                    where + " is not a header; write NAME: VALUE in ASCII, as in `'Host: shop.example'`");
+                    where + " is not a header; write NAME: VALUE in ASCII, as in 'Host: shop.example'");
         }
         if (all.put(header.group(1), header.group(2).strip()) != null) {
             throw CommandFailure.usage(where + " repeats the header " + header.group(1) + "; give it once");
