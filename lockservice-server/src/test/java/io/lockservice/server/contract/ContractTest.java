@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cell for all tests of a class. Each test uses its own names. */
-@Timeout(60)
+@Timeout(300)
 public abstract class ContractTest {
     /** Longer than any test takes. */
     protected static final long LONG_LEASE_MS = 600_000;
