@@ -251,6 +251,8 @@ final class HistoryReads {
     /** The refusal for a name that has no node, no versions and nothing below it. */
     static Problem unknownName(Name name) {
         return new Problem(
-                ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "', and it has no history; check the name");
+                ProblemCode.NO_SUCH_NODE,
+                "there is no node '" + name + "', and it has no history; check the name. If it was deleted, an operator"
+                        + " can still get it from the log, by default for an hour: see docs/running/point-in-time.md");
     }
 }

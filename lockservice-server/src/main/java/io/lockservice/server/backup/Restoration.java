@@ -149,8 +149,9 @@ public record Restoration(List<String> lines) {
                         + " which are the version, cversion and aversion of a znode.");
         lines.add("Sessions that were open in the backup and have ended: " + initial.endedSessions()
                 + "; locks that they held or waited for and that are free: " + initial.freedLocks() + ".");
+        lines.add("If this is a copy with addresses of its own, start it now, and leave the old cell running.");
         lines.add(
-                "Next: stop every replica of the old cell and move their data directories away. Wait until the longest"
+                "If it replaces the old cell, stop all old replicas and move their data directories away. Wait until the longest"
                         + " lease has passed since (in the backup " + initial.longestLeaseMs()
                         + " ms): until then a client may believe that it holds a lock. Then start replica " + replicaId
                         + " with --data " + data + others(config, replicaId) + ".");

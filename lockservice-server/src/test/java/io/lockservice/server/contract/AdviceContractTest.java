@@ -29,6 +29,7 @@ final class AdviceContractTest extends ContractTest {
             GET    | /v1/files/ls/local/none            | no-such-node    | check the name
             GET    | /v1/nodes/ls/local/none            | no-such-node    | check the name
             GET    | /v1/acls/ls/local/none             | no-such-node    | check the name
+            GET    | /v1/history/ls/local/none          | no-such-node    | point-in-time.md
             PUT    | /v1/files/ls/local/none/a          | no-such-node    | make it first
             PUT    | /v1/nodes/ls/local/none/a          | no-such-node    | make it first
             GET    | /v1/sessions/none                  | session-expired | it holds nothing
