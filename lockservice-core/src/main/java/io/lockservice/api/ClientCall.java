@@ -127,7 +127,10 @@ public record ClientCall(
         return idempotency == null ? null : idempotency.forget();
     }
 
-    /** Returns a copy of this call with another {@link #keyToForget}. Only a call with an idempotency key can have one. */
+    /**
+     * Returns a copy of this call that lets the cell drop the stored outcome of the earlier idempotency key {@code key}: see
+     * {@link #keyToForget}. This works only if the call has an idempotency key of its own.
+     */
     public ClientCall forgetting(@Nullable String key) {
         if (idempotency == null || Objects.equals(key, idempotency.forget())) {
             return this;

@@ -40,7 +40,10 @@ public final class Content {
         return name.isIn(Name.ZNODES) ? Math.max(MAX_ZNODE_BYTES, configured) : configured;
     }
 
-    /** Same as {@link #limitFor}, for a write over HTTP. There, {@code http.maxBodyBytes} caps the larger limit of a znode. */
+    /**
+     * Same as {@link #limitFor}, for a write over HTTP. A znode may then exceed {@code configured} only up to {@code maxBodyBytes}, the
+     * cell's {@code http.maxBodyBytes}.
+     */
     public static int limitInBody(Name name, int configured, int maxBodyBytes) {
         return Math.max(configured, Math.min(maxBodyBytes, limitFor(name, configured)));
     }

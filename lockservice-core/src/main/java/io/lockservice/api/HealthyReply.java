@@ -4,7 +4,10 @@ package io.lockservice.api;
 public final class HealthyReply {
     private HealthyReply() {}
 
-    /** Whether the final status of a reply passes. A redirect does not, because it often leads to a login page that is always there. */
+    /**
+     * Whether a reply with this final HTTP status passes a health check. A redirect fails, because it often leads to a login page that
+     * responds even if the service is broken.
+     */
     public static boolean is(int status) {
         return status >= 200 && status <= 299;
     }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of marks of a service instance. A mark is a file next to the instance's file, for data that the instance's program must not
- * overwrite, or that its callers must not see. The mark's name is a prefix followed by the instance's id. So a mark has the ACLs of the
- * service, and stays when the program registers again.
+ * overwrite, or that its callers must not see. The mark's name is a prefix followed by the instance's id. As a separate file in the
+ * service's directory, a mark has the ACLs of the service, and stays when the program registers again.
  */
 public enum InstanceMark {
     /** Marks an instance that an operator or the service's team has drained. */

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A valid absolute name, {@code /ls/<cell>/<component>/...}, with the cell's real name instead of {@code local}. Names are ordered by their
- * UTF-8 bytes, so everything below a node is contiguous, between {@code <name>/} and {@code <name>0}.
+ * UTF-8 bytes, so all descendants of a node form one range: from {@code <name>/} to {@code <name>0}, as {@code 0} is the character after
+ * the slash.
  *
  * @param path the name as text
  */
@@ -36,7 +37,7 @@ public record Name(String path) implements Comparable<Name> {
     /** The index in a path at which the cell's name begins, after {@code /ls/}. */
     private static final int CELL_NAME_START = 4;
 
-    /** The most bytes of UTF-8 for one {@code char}. A pair of surrogates has four bytes. */
+    /** The maximum number of UTF-8 bytes per {@code char}. A code point with four bytes takes two {@code char}s, so it stays below this. */
     private static final int MAX_CHAR_BYTES = 3;
 
     /** The root of a cell: {@code /ls/<cell>}. */
@@ -79,8 +80,8 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /**
-     * Whether the part of {@code text} from {@code start} to {@code end} has more than {@code bytes}. Counts the bytes of UTF-8 only if the
-     * number of characters does not decide it.
+     * Whether the part of {@code text} from {@code start} to {@code end} is longer than {@code bytes} in UTF-8. For speed, it first tries
+     * to decide from the number of characters.
      */
     private static boolean exceedsBytes(String text, int start, int end, int bytes) {
         int chars = end - start;
@@ -101,7 +102,7 @@ public record Name(String path) implements Comparable<Name> {
         return slash < 0 ? text.length() : slash;
     }
 
-    /** Whether the second component of {@code text}, which ends at {@code end}, is {@code component}. */
+    /** Whether the cell's name in the path {@code text} equals {@code component}. {@code end} is the index after the cell's name. */
     private static boolean hasCellName(String text, int end, String component) {
         return end - CELL_NAME_START == component.length() && text.startsWith(component, CELL_NAME_START);
     }
@@ -111,7 +112,10 @@ public record Name(String path) implements Comparable<Name> {
         checkComponent(component, 0, component.length(), false);
     }
 
-    /** Checks the component of {@code text} from {@code start} to {@code end}. It avoids a copy, because this runs for every command. */
+    /**
+     * Checks the component of {@code text} from {@code start} to {@code end}. It takes indexes to avoid creating a substring, because this
+     * runs for every command.
+     */
     private static void checkComponent(String text, int start, int end, boolean isZnode) {
         if (start == end) {
             throw badNameException("a name has no empty components and no slash at its end");

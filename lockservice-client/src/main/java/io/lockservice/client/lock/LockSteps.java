@@ -14,16 +14,16 @@ import io.lockservice.client.txn.TransactionResult;
  * once in {@code then} and once in {@code otherwise}, and must have the same kind of step in both. If not, the commit throws
  * {@link IllegalArgumentException}.
  *
- * <p>Before it sends anything, the client checks the steps of both lists against the session's other locks. The commit fails with
- * {@link io.lockservice.client.LockHeldException} if the session holds or waits for a lock to acquire, unless both are shared, and with
- * {@code not-held} if a lock to release is known to be released or lost.
+ * <p>Before it sends anything, the client checks the steps of both lists against the session's other locks. An acquire step fails the
+ * commit with {@link io.lockservice.client.LockHeldException} if the session already holds or waits for that lock, unless both requests are
+ * shared. A release step fails it with {@code not-held} if the lock is known to be released or lost.
  *
  * <p>If the commit is cancelled after it was sent, or its outcome is unknown, the client releases every lock that a step names, and makes
  * sure that the cell does not execute the transaction later. The other steps may have been executed.
  *
- * <p>Readers of one session share one grant. The cell does not see a step that only adds a reader to that grant or removes one, so that
- * step works even if an operator has just released the grant. A step cannot set a note, lock-delay or actor: use {@code acquireAllAsync}
- * for that.
+ * <p>All shared holders of a lock in one session use one grant from the cell. A step that only adds such a holder or removes one is not
+ * sent to the cell. So it succeeds even if an operator has just released the lock by force. A step cannot set a note, lock-delay or actor:
+ * use {@code acquireAllAsync} for that.
  */
 public final class LockSteps {
     private LockSteps() {}
@@ -39,8 +39,8 @@ public final class LockSteps {
     }
 
     /**
-     * Releases a lock of the session that commits. {@link HeldLock#isHeld()} is false while the transaction is on its way. It is true
-     * again if the cell answers that it has not executed this step.
+     * Releases a lock of the session that commits the transaction. {@link HeldLock#isHeld()} is false while the transaction is in flight.
+     * It is true again if the cell answers that it has not executed this step.
      */
     public static Step<Void> release(HeldLock lock) {
         return Step.committedBy(new Release(lock));

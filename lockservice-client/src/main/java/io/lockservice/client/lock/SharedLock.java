@@ -7,20 +7,20 @@ import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 
 /**
- * A read-write lock: many can hold it to read, or one to write. Both views are the lock of the same node, in the cell's two modes. The cell
- * serves requests in order, so later readers do not overtake a waiting writer.
+ * A read-write lock: many can hold it to read, or one to write. {@link #read()} and {@link #write()} lock the same node, in shared and in
+ * exclusive mode. The cell serves requests in order, so later readers do not overtake a waiting writer.
  *
  * <p>Readers of one session read at the same time. They share the session's grant, so they have the same token. A held lock cannot change
  * its mode: release it and acquire it again.
  *
- * <p>The cell refuses a wait as a deadlock only if it is known who holds and waits: with {@link View#hold}, or with an
- * {@linkplain LockOptions#withActor actor} in the options. Any other request counts as a task that holds no other lock.
+ * <p>To detect a deadlock, the cell must know which thread or task, the <i>actor</i>, makes each request. {@link View#hold} and
+ * {@link LockOptions#withActor} name the actor. Any other request is treated as a separate task that holds no other lock.
  *
  * <p>A holder that requests the write lock waits for itself. It fails with {@code deadlock} only if both requests have the same actor and
  * the wait has no limit.
  *
- * <p>The cell knows only the actor of a session's first reader. So it misses a deadlock of a later reader, and may refuse a harmless wait
- * of the first reader. A writer enters the cell's queue only when the readers of its own session have finished.
+ * <p>The cell knows only the actor of a session's first reader. So it misses a deadlock that involves a later reader, and may report a
+ * false deadlock for the first reader. A writer enters the cell's queue only when the readers of its own session have finished.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class SharedLock {

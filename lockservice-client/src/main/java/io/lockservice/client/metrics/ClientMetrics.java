@@ -67,7 +67,7 @@ public final class ClientMetrics implements MeterBinder {
                         .description("Open sessions: `safe` or in `jeopardy`")
                         .register(registry);
             }
-            Gauge.builder(PREFIX + "sessions.lease.remaining", client, Meters::leastRemainingSeconds)
+            Gauge.builder(PREFIX + "sessions.lease.remaining", client, Meters::minRemainingLeaseSeconds)
                     .tags(tags)
                     .baseUnit("seconds")
                     .description("Seconds until the first session is in jeopardy unless a keep-alive succeeds")
@@ -210,7 +210,7 @@ public final class ClientMetrics implements MeterBinder {
                     .count();
         }
 
-        private static double leastRemainingSeconds(LockServiceClient client) {
+        private static double minRemainingLeaseSeconds(LockServiceClient client) {
             return client.sessions().stream()
                             .mapToLong(Session::remainingMs)
                             .min()
@@ -219,7 +219,8 @@ public final class ClientMetrics implements MeterBinder {
         }
 
         /**
-         * Returns {@code locks} for {@code /v1/locks/...}. Keeps the number of tag values small, however many names there are.
+         * Returns the resource type of a request path, such as {@code locks} for {@code /v1/locks/...}. Metrics are tagged with it, because
+         * whole paths would create too many tag values.
          */
         private static String resourceOfPath(String path) {
             String[] parts = path.split("[/?]", 4);

@@ -3,8 +3,8 @@ package io.lockservice.client.node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ACLs that a node names (Burrows, section 2.3). The name {@code x} means the file {@code /ls/<cell>/acl/x}, with one
- * principal per line. Null allows everybody.
+ * The names of a node's three ACLs (Burrows, section 2.3). The name {@code x} means the file {@code /ls/<cell>/acl/x}, with one principal
+ * per line. Null allows everybody.
  *
  * @param read who may read the node
  * @param write who may write the node and acquire its lock

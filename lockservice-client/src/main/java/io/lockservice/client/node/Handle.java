@@ -33,12 +33,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that a session has opened (Burrows, section 2.6). A handle belongs to this node only, not to a later node of the same
- * name. Its calls fail with {@code no-such-node} after the node was deleted, and with {@code permission-denied} if it was not
- * opened for them. Thread-safe. Every call can be cancelled.
+ * A node that a session has opened (Burrows, section 2.6). A handle belongs to this node only, not to a later node of the same name. Its
+ * calls fail with {@code no-such-node} after the node was deleted, and with {@code permission-denied} if the handle was not opened in the
+ * mode that the call needs. Thread-safe. Every call can be cancelled.
  *
- * <p>After a call has failed because the session has ended, all later calls fail too. So the calls that were not executed are
- * always the last ones.
+ * <p>After a call has failed because the session has ended, all later calls fail too. So the end of a session cuts off a sequence of calls,
+ * but leaves no gap in it.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class Handle {
@@ -129,13 +129,13 @@ public final class Handle {
         return write(NodeApi.writeFile(name(), content, false, false).ifVersion(stat.instance(), contentGeneration));
     }
 
-    /** The ACLs that the node names. */
+    /** The names of the node's ACLs. */
     public Pending<Acl> getAcl() {
         return startTrackedCall(
                 () -> session.call(AclApi.getAcls(name()).through(id).map(Handle::toAcl)));
     }
 
-    /** Sets the ACLs that the node names. {@link Acl#aclGeneration()} is ignored. */
+    /** Sets the names of the node's ACLs. {@link Acl#aclGeneration()} is ignored. */
     public Pending<Acl> setAcl(Acl acl) {
         return writeAcl(acl, null);
     }
@@ -238,7 +238,7 @@ public final class Handle {
         LockServiceException cause =
                 new LockServiceException("handle-poisoned", "the handle of " + name + " was poisoned");
         markUnusable(cause);
-        loop.execute(() -> List.copyOf(callsInProgress).forEach(call -> call.end(cause)));
+        loop.execute(() -> List.copyOf(callsInProgress).forEach(call -> call.abort(cause)));
     }
 
     /**
@@ -348,7 +348,7 @@ public final class Handle {
         Call<T> call = new Call<>(work);
         return new Pending<>(
                 loop.call(call::start),
-                () -> loop.execute(() -> call.end(new CancellationException("the call was cancelled"))));
+                () -> loop.execute(() -> call.abort(new CancellationException("the call was cancelled"))));
     }
 
     /**
@@ -358,9 +358,9 @@ public final class Handle {
     private final class Reacquisition {
         private final HeldLock earlierHold;
         private final LockOptions lock;
-        private final long startNanos = loop.nanoTime();
+        private final long startedAtNanos = loop.nanoTime();
         private final Promise<HeldLock> promise = Promise.promise();
-        private Loop.@Nullable Timer deadline;
+        private Loop.@Nullable Timer waitTimer;
         private @Nullable Pending<HeldLock> request;
 
         Reacquisition(HeldLock earlierHold, LockOptions lock) {
@@ -371,7 +371,7 @@ public final class Handle {
         Future<HeldLock> start() {
             Duration wait = lock.waitTime();
             if (wait != null && session.state() != Session.State.SAFE) {
-                deadline = loop.after(wait.toMillis(), this::onWaitTimeout);
+                waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
             }
             checkEarlierHold();
             return promise.future();
@@ -387,13 +387,13 @@ public final class Handle {
                         if (failure instanceof NoLeaderException) {
                             checkEarlierHold();
                         } else if (failure != null) {
-                            end();
+                            cancelWaitTimer();
                             promise.fail(failure);
                         } else if (isKept) {
-                            end();
+                            cancelWaitTimer();
                             promise.complete(earlierHold);
                         } else {
-                            end();
+                            cancelWaitTimer();
                             Pending<HeldLock> begun = requestLock(optionsWithRemainingWait());
                             request = begun;
                             begun.future().onComplete(promise);
@@ -406,7 +406,7 @@ public final class Handle {
             if (wait == null) {
                 return lock;
             }
-            Duration left = wait.minusNanos(loop.nanoTime() - startNanos);
+            Duration left = wait.minusNanos(loop.nanoTime() - startedAtNanos);
             return lock.waitAtMost(left.isNegative() ? Duration.ZERO : left);
         }
 
@@ -418,14 +418,14 @@ public final class Handle {
                     0));
         }
 
-        private void end() {
-            if (deadline != null) {
-                deadline.cancel();
+        private void cancelWaitTimer() {
+            if (waitTimer != null) {
+                waitTimer.cancel();
             }
         }
 
         void cancel() {
-            end();
+            cancelWaitTimer();
             if (request == null) {
                 promise.tryFail(new CancellationException("acquiring " + name + " was cancelled"));
             } else {
@@ -472,7 +472,7 @@ public final class Handle {
             }
         }
 
-        void end(Throwable cause) {
+        void abort(Throwable cause) {
             callsInProgress.remove(this);
             if (promise.tryFail(cause) && pending != null) {
                 pending.cancel();

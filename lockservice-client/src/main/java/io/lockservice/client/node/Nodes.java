@@ -60,7 +60,8 @@ public final class Nodes {
 
     /** The files and directories for {@code session}; always the same object. */
     public static Nodes of(Session session) {
-        // If the session has a cache, its OwnWrites already exists and has seen every call of the session.
+        // A session with a cache created its OwnWrites earlier, to track all of its writes. So this line creates one
+        // only for a session without a cache.
         OwnWrites ownWrites = session.recipe(OwnWrites.class, from -> new OwnWrites(from.cell()));
         return session.recipe(Nodes.class, from -> new Nodes(from, ownWrites));
     }
@@ -203,8 +204,8 @@ public final class Nodes {
     }
 
     private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> converter) {
-        // Try the cache before parsing the name. That finds the entry if the name has the cell's real name instead of
-        // {@code local}.
+        // Fast path: look in the cache without parsing the name. Cache keys have the cell's real name, so a name below
+        // /ls/local is found only by the second lookup.
         Seen known = reads.copy(name, part);
         if (known != null) {
             return convertCached(known, converter);
@@ -253,7 +254,7 @@ public final class Nodes {
         private final Name name;
         private final OpenOptions options;
         private final Promise<Handle> promise = Promise.promise();
-        private final long startNanos = loop.elapsedNanos();
+        private final long startedAtNanos = loop.elapsedNanos();
 
         Opening(Name name, OpenOptions options) {
             this.name = name;
@@ -281,9 +282,12 @@ public final class Nodes {
             return promise.future();
         }
 
-        /** Repeats an open whose outcome is unknown, to learn the handle's id and close it. The program will never get that handle. */
+        /**
+         * Closes the handle that an unanswered open request may have created, because the program will never get that handle. Retries the
+         * request to learn the handle's id.
+         */
         private Future<?> closeIfOpened(ApiCall<NodeApi.OpenedHandle> open, OutcomeUnknownException unknown) {
-            if (loop.elapsedNanos() - startNanos >= Operation.REPEATABLE.toNanos()) {
+            if (loop.elapsedNanos() - startedAtNanos >= Operation.REPEATABLE.toNanos()) {
                 return Future.succeededFuture();
             }
             return session.call(open.with(first -> first.settling(unknown)))

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param events the events of the node and its direct children that {@code listener} receives
  * @param listener called on the client's loop, where it must not block; it also receives {@code events-dropped}
  * @param create how to create the node if it does not exist; null if it must exist
- * @param lockDelayMs 0 to 60,000: the lock-delay of locks that are acquired through the handle without one of their own
+ * @param lockDelayMs 0 to 60,000: the default lock-delay of locks that are acquired through the handle
  */
 public record OpenOptions(
         Set<HandleMode> modes,

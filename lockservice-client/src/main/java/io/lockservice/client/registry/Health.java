@@ -5,8 +5,8 @@ import java.util.Locale;
 /**
  * Whether an instance should get traffic, and why not. Immutable.
  *
- * @param status only an instance that is {@link Status#UP} is found
- * @param reason for people; cut after 256 characters, and always empty for an instance that is up
+ * @param status resolving a service returns only the instances that are {@link Status#UP}
+ * @param reason a human-readable explanation; truncated to 256 characters, and always empty for an instance that is up
  */
 public record Health(Status status, String reason) {
     /** The instance should get traffic. */

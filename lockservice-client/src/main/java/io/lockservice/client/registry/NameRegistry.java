@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  */
 public final class NameRegistry implements AutoCloseable {
     private static final int DEFAULT_MAX_SERVICES = 256;
-    private static final long CHECK_INTERVAL_MS = 10_000;
+    private static final long REGISTRATION_CHECK_INTERVAL_MS = 10_000;
     private static final int MAX_BATCH_CHARS = 2_000;
 
     private final LockServiceClient client;
@@ -55,11 +55,14 @@ public final class NameRegistry implements AutoCloseable {
     private final Map<String, Registration> registrations = new LinkedHashMap<>();
     private final Map<String, Registration> endingRegistrations = new LinkedHashMap<>();
 
-    /** A cache of each service in which this registry has registered an instance. The periodic check compares the registrations with it. */
-    private final Map<String, ServiceCache> checkedServices = new HashMap<>();
+    /**
+     * A cache of each service in which this registry has registered an instance. A {@linkplain #scheduleRegistrationCheck periodic check}
+     * uses it to detect registrations that were deleted or taken over.
+     */
+    private final Map<String, ServiceCache> cachesOfRegisteredServices = new HashMap<>();
 
     private final Supplier<Future<Void>> clientCloseHook = this::shutdown;
-    private boolean isChecking;
+    private boolean isRegistrationCheckPending;
     private volatile boolean closed;
 
     private NameRegistry(LockServiceClient client, SessionOptions options, int maxServices) {
@@ -311,7 +314,8 @@ public final class NameRegistry implements AutoCloseable {
         for (String name : batch) {
             trackResolution(name, answer.transform(read -> {
                 if (read.failed()) {
-                    // One service that is too large must not fail the others.
+                    // If the reply for the whole batch is too large, query each service alone, so that one large
+                    // service does not fail the others.
                     return Problems.isCode(read.cause(), ProblemCode.CONTENT_TOO_LARGE)
                             ? loop.call(() -> new Service(this, client, name).start())
                             : Future.failedFuture(read.cause());
@@ -319,8 +323,8 @@ public final class NameRegistry implements AutoCloseable {
                 ServiceApi.Several all = read.result().value();
                 List<ServiceApi.Instance> instances = all.services().get(name);
                 if (instances == null) {
-                    // The reply lacks a name that has spaces around it, because the cell strips them in a list. Ask for
-                    // this service alone.
+                    // The cell trims the names in a batch request, so a name with leading or trailing spaces is missing
+                    // from the reply. Query this service alone.
                     return loop.call(() -> new Service(this, client, name).start());
                 }
                 Service service = new Service(this, client, name);
@@ -352,20 +356,20 @@ public final class NameRegistry implements AutoCloseable {
      * operator may delete it, or a second program with the same client name may take it over.
      */
     private void scheduleRegistrationCheck() {
-        if (isChecking || closed) {
+        if (isRegistrationCheckPending || closed) {
             return;
         }
-        isChecking = true;
-        loop.after(CHECK_INTERVAL_MS, () -> {
+        isRegistrationCheckPending = true;
+        loop.after(REGISTRATION_CHECK_INTERVAL_MS, () -> {
             List<Registration> all = registrations();
             Set<String> names = new LinkedHashSet<>();
             all.forEach(each -> names.add(each.service()));
-            checkedServices.keySet().retainAll(names);
+            cachesOfRegisteredServices.keySet().retainAll(names);
             List<Future<Void>> checks =
                     names.stream().map(this::checkRegistrationsOf).toList();
             Future.join(checks)
                     .onComplete((done, failure) -> loop.execute(() -> {
-                        isChecking = false;
+                        isRegistrationCheckPending = false;
                         if (!registrations().isEmpty()) {
                             scheduleRegistrationCheck();
                         }
@@ -378,8 +382,8 @@ public final class NameRegistry implements AutoCloseable {
         registrations().stream()
                 .filter(each -> each.service().equals(service))
                 .forEach(each -> asked.put(each, each.changeCount()));
-        // Read instances of any status, because one that is down or drained has not been deleted.
-        ServiceCache copy = checkedServices.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
+        // Also read the instances that are down or draining. Otherwise they would look deleted.
+        ServiceCache copy = cachesOfRegisteredServices.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
         return copy.update(0).map(change -> {
             asked.forEach((each, changeCount) -> each.compareWithCell(changeCount, copy.instance(each.id())));
             return null;

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The registry notices within 10 s that the entry was deleted, or taken by a program with the same client name. In the latter case it
  * waits until that entry is gone. If another client has the entry, or the instance is invalid, it retries with pauses of up to 5 s.
  *
- * <p>If a full cell refuses a new {@link Instance}, the registry still sends changes of the {@link Health}. But it never reports an
- * instance as up at an address that the instance has left. The caller's future completes only when both are stored.
+ * <p>If the cell refuses an updated {@link Instance}, for example because it is full, the registry still sends changes of the
+ * {@link Health}. But it never reports an instance as up at an address that the instance has left. The caller's future completes only when
+ * both the instance and its health are stored.
  *
  * <table>
  * <caption>States of a registration</caption>
@@ -59,8 +60,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Registration {
     private static final System.Logger LOG = PlainLog.of(Registration.class);
-    private static final long FIRST_PAUSE_MS = 200;
-    private static final long MAX_PAUSE_MS = 5_000;
+    private static final long FIRST_RETRY_PAUSE_MS = 200;
+    private static final long MAX_RETRY_PAUSE_MS = 5_000;
 
     private enum State {
         NEW,
@@ -89,10 +90,10 @@ public final class Registration {
     private volatile @Nullable StoredEntry storedEntry;
 
     /**
-     * An older cell cannot store that an instance is down or draining, so the client deletes the entry instead. This is the {@link Content}
-     * that such a deletion stands for; otherwise null.
+     * The {@link Content} that the client has reported by deleting the entry, or null. The client does that if the instance is down or
+     * draining, and the cell is too old to store a health status.
      */
-    private @Nullable Content withdrawnContent;
+    private @Nullable Content contentReportedByDeletion;
 
     /**
      * Whether the cell has refused the last update of the {@link Instance}, for example because of a quota. Reset when an update is stored.
@@ -104,7 +105,7 @@ public final class Registration {
     private State state = State.NEW;
     private Future<Void> predecessorRemoved = Future.succeededFuture();
     private @Nullable LockServiceException lastRefusal;
-    private int failures;
+    private int consecutiveFailures;
     private long changeCount;
 
     /** What this program stores in its entry of the service registry: an {@link Instance} and its {@link Health}. */
@@ -129,7 +130,7 @@ public final class Registration {
             Health health) {
         this.registry = registry;
         this.client = client;
-        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.backoff = client.retries().backoff(FIRST_RETRY_PAUSE_MS, MAX_RETRY_PAUSE_MS);
         this.loop = client.loop();
         this.sessions = sessions;
         this.entry = entry;
@@ -165,7 +166,7 @@ public final class Registration {
             if (!shouldStayRegistered()) {
                 return Future.failedFuture(cancelledException());
             }
-            if (wantedContent.equals(current == null ? withdrawnContent : current.content())
+            if (wantedContent.equals(current == null ? contentReportedByDeletion : current.content())
                     && state == State.IDLE
                     && attemptWithUnknownOutcome == null) {
                 return Future.succeededFuture();
@@ -207,7 +208,7 @@ public final class Registration {
 
     /**
      * Deregisters the instance. Completes when the cell no longer has this registration. An entry that another session has registered in
-     * the meantime is kept. Fails if the cell still refuses the deletion at the deadline of a call, but the client then keeps retrying as
+     * the meantime is kept. Fails if the cell still refuses the deletion when the call times out. Even then, the client keeps retrying as
      * long as the session lives.
      */
     public Future<Void> deregister() {
@@ -216,7 +217,7 @@ public final class Registration {
             if (shouldStayRegistered()) {
                 boolean isUnderWay = state == State.NEW || state == State.SENDING;
                 state = State.SETTLING;
-                cancelTimer();
+                cancelRetryTimer();
                 cancelWaitingCallers();
                 if (!isUnderWay) {
                     sendNextRequest();
@@ -274,7 +275,7 @@ public final class Registration {
     void stop(Future<Void> sessionClosed) {
         state = State.GONE;
         storedEntry = null;
-        cancelTimer();
+        cancelRetryTimer();
         cancelWaitingCallers();
         entryRemoved.tryComplete();
         sessionClosed.onComplete(deregisterResult::tryComplete, deregisterResult::tryFail);
@@ -314,14 +315,14 @@ public final class Registration {
             // Most likely a second program has the same client name. Leave the entry to it, or the two would take it
             // from each other forever.
             state = State.TAKEN;
-            cancelTimer();
+            cancelRetryTimer();
             markEntryLost(new InstanceTakenException(
                     entry + " was taken over by session " + entryInCell.session()
                             + " with the same client name; it is registered again when that session has ended",
                     entryInCell.session()));
         } else if (current != null && entryInCell != null && differsFromStored(entryInCell, current.content())) {
             sendIfIdle();
-        } else if (withdrawnContent != null) {
+        } else if (contentReportedByDeletion != null) {
             // The entry was deleted because the cell could not store a health status. Register again, in case the cell
             // has been upgraded.
             sendIfIdle();
@@ -357,7 +358,7 @@ public final class Registration {
     }
 
     private void sendNextRequest() {
-        cancelTimer();
+        cancelRetryTimer();
         Attempt open = attemptWithUnknownOutcome;
         if (open != null && open.session().state() != Session.State.EXPIRED) {
             markSending();
@@ -415,7 +416,7 @@ public final class Registration {
                         deleteEntryWhileNotUp(attempt.content());
                         return;
                     }
-                    withdrawnContent = null;
+                    contentReportedByDeletion = null;
                     if (failure instanceof OutcomeUnknownException unknown) {
                         attemptWithUnknownOutcome = attempt.withKey(unknown.idempotencyKey());
                     } else if (failure == null || Finality.of(failure).settles()) {
@@ -432,24 +433,24 @@ public final class Registration {
 
     /** Deletes the entry, because the cell cannot store that the instance is not up. */
     private void deleteEntryWhileNotUp(Content content) {
-        // No earlier attempt of this request can take effect, because a cell that cannot store a health status refuses
-        // them all.
+        // Earlier attempts need no retry to learn their outcome: a cell that cannot store a health status refuses them
+        // too.
         attemptWithUnknownOutcome = null;
         StoredEntry previous = storedEntry;
         storedEntry = null;
         Future<Void> deleted =
                 previous == null ? Future.succeededFuture() : delete(previous).done();
         deleted.onSuccess(ignored -> {
-            failures = 0;
+            consecutiveFailures = 0;
             changeCount++;
             lastRefusal = null;
-            withdrawnContent = content;
+            contentReportedByDeletion = content;
             finishOrSendNewerContent(content);
         });
     }
 
     private void onStored(Attempt attempt) {
-        failures = 0;
+        consecutiveFailures = 0;
         changeCount++;
         lastRefusal = null;
         if (state == State.GONE || attempt.session().state() == Session.State.EXPIRED) {
@@ -491,8 +492,8 @@ public final class Registration {
         if (state == State.GONE) {
             return;
         }
-        failures++;
-        client.retries().report(LOG, entry + " is not registered as wanted yet", failure, failures);
+        consecutiveFailures++;
+        client.retries().report(LOG, entry + " is not registered as wanted yet", failure, consecutiveFailures);
         if (failure instanceof LockServiceException refusal
                 && Finality.of(refusal) != Finality.UNANSWERED
                 && !(refusal instanceof SessionExpiredException)) {
@@ -502,7 +503,7 @@ public final class Registration {
             removeEntry();
         } else if (state != State.GONE && !Problems.isCode(failure, Finality.CLIENT_CLOSED)) {
             state = state == State.SENDING ? State.IDLE : state;
-            retryTimer = loop.after(backoff.delayMs(failures), this::sendNextRequest);
+            retryTimer = loop.after(backoff.delayMs(consecutiveFailures), this::sendNextRequest);
         }
     }
 
@@ -537,14 +538,14 @@ public final class Registration {
     }
 
     private GivingBack delete(StoredEntry stored) {
-        return client.retries().giveBack("the instance " + entry, () -> deleteIfOwn(stored.session()));
+        return client.retries().giveBack("the instance " + entry, () -> deleteEntryIfOwnedBy(stored.session()));
     }
 
     /**
-     * Deletes the entry if {@code session} still owns it. The deletion is conditional on the entry's version, which protects a later
-     * registration.
+     * Deletes the entry if {@code session} still owns it. The deletion is conditional on the entry's version, so that it cannot delete a
+     * newer registration of the same instance.
      */
-    private Future<?> deleteIfOwn(Session session) {
+    private Future<?> deleteEntryIfOwnedBy(Session session) {
         if (session.state() == Session.State.EXPIRED) {
             // The entry is deleted with its session. If the registry has just closed the session, wait until the cell
             // has confirmed that.
@@ -584,7 +585,7 @@ public final class Registration {
         return new CancellationException(entry + " is wanted no longer");
     }
 
-    private void cancelTimer() {
+    private void cancelRetryTimer() {
         if (retryTimer != null) {
             retryTimer.cancel();
             retryTimer = null;

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Service implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(Service.class);
-    private static final long POLL_MS = 20_000;
+    private static final long LONG_POLL_WAIT_MS = 20_000;
 
     /** Minimum time between two polls, so that a service that changes constantly is not queried for every single change. */
     private static final long MIN_POLL_INTERVAL_MS = 100;
 
-    private static final long FIRST_PAUSE_MS = 100;
-    private static final long MAX_PAUSE_MS = 5_000;
+    private static final long FIRST_RETRY_PAUSE_MS = 100;
+    private static final long MAX_RETRY_PAUSE_MS = 5_000;
 
     private final Consumer<Service> onClose;
     private final LockServiceClient client;
@@ -39,10 +39,10 @@ public final class Service implements AutoCloseable {
     private final Backoff backoff;
     private final ServiceCache cache;
     private volatile List<ServiceInstance> instances = List.of();
-    private volatile long confirmedNanos;
+    private volatile long confirmedAtNanos;
     private volatile boolean closed;
     private volatile @Nullable Throwable lastFailure;
-    private int failures;
+    private int consecutiveFailures;
 
     Service(NameRegistry registry, LockServiceClient client, String name) {
         this(registry::forget, client, name, false);
@@ -52,7 +52,7 @@ public final class Service implements AutoCloseable {
         this.onClose = onClose;
         this.cache = new ServiceCache(client, name, hasAnyStatus);
         this.client = client;
-        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.backoff = client.retries().backoff(FIRST_RETRY_PAUSE_MS, MAX_RETRY_PAUSE_MS);
         this.loop = client.loop();
         this.name = name;
     }
@@ -96,12 +96,12 @@ public final class Service implements AutoCloseable {
     }
 
     /**
-     * Returns how many milliseconds ago the cell last confirmed these instances. Normally at most about 20 s, the length of a
-     * long poll. A larger age means that the cell is unreachable or this object is closed. Time during which the process was
-     * paused or the machine suspended counts. Thread-safe.
+     * Returns how many milliseconds ago the cell last confirmed these instances. Normally at most about 20 s, the length of a long poll. A
+     * larger age means that the cell is unreachable or this object is closed. The age includes time during which the process was paused or
+     * the machine suspended. Thread-safe.
      */
     public long ageMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clockNanos() - confirmedNanos);
+        return TimeUnit.NANOSECONDS.toMillis(clockNanos() - confirmedAtNanos);
     }
 
     /**
@@ -177,7 +177,7 @@ public final class Service implements AutoCloseable {
         if (closed) {
             return;
         }
-        long waitMs = cache.canWait() ? POLL_MS : 0;
+        long waitMs = cache.canWait() ? LONG_POLL_WAIT_MS : 0;
         long sentNanos = clockNanos();
         cache.update(waitMs).onComplete((change, failure) -> {
             if (closed) {
@@ -192,10 +192,10 @@ public final class Service implements AutoCloseable {
     }
 
     private void onPollAnswered(ServiceChange change, long sentNanos, long waitMs) {
-        failures = 0;
+        consecutiveFailures = 0;
         lastFailure = null;
-        // The cell responded at the end of its wait at the latest, even if a paused process reads the
-        // response much later.
+        // Estimate when the cell sent this response, for ageMs(): no later than the end of the long poll. The current
+        // time would make old data look fresh after a pause of this process.
         long waitedNanos = Math.min(clockNanos() - sentNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
         applyChange(change, sentNanos + waitedNanos);
         long gapMs = MIN_POLL_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(clockNanos() - sentNanos);
@@ -207,15 +207,15 @@ public final class Service implements AutoCloseable {
     }
 
     private void onPollFailed(Throwable failure) {
-        failures++;
+        consecutiveFailures++;
         lastFailure = failure;
         client.retries()
-                .report(LOG, "could not update " + name + ", last updated " + ageMs() + " ms ago", failure, failures);
-        loop.after(backoff.delayMs(failures), this::poll);
+                .report(LOG, "could not update " + name + ", last updated " + ageMs() + " ms ago", failure, consecutiveFailures);
+        loop.after(backoff.delayMs(consecutiveFailures), this::poll);
     }
 
     private void applyChange(ServiceChange change, long nanos) {
-        confirmedNanos = nanos;
+        confirmedAtNanos = nanos;
         if (!change.hasNoChanges()) {
             instances = change.instances();
             listeners.tellAll(listener -> listener.changed(change));

@@ -9,9 +9,9 @@ import java.util.Map;
  * @param service the name of the service
  * @param id the id of the instance, unique in its service
  * @param instance its address, port, tags, metadata and weight
- * @param session the session that registered it, or empty if the entry was written as an ordinary file; a different one after the instance
- *     was registered again
- * @param health always up in a {@link Service}
+ * @param session the session that registered it, or empty if the entry was written as an ordinary file. It changes when the instance is
+ *     registered again in a new session
+ * @param health its health. A {@link Service} lists only instances that are up
  */
 public record ServiceInstance(String service, String id, Instance instance, String session, Health health) {
     /** Creates an instance that is up. */

@@ -8,7 +8,7 @@ import io.lockservice.client.election.ElectionOptions;
  *
  * @param id the member's name, without slashes. No other running member may have it
  * @param weight its share of the shards relative to the other members, 0 to 65,535
- * @param election the session, note and stop margin with which it owns shards
+ * @param election the options of each shard's leader election: session, note and stop margin
  */
 public record ShardOptions(String id, int weight, ElectionOptions election) {
     static final int MAX_WEIGHT = 65_535;

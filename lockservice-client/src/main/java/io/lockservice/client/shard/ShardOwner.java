@@ -8,8 +8,8 @@ import io.lockservice.client.election.Leadership;
  */
 public interface ShardOwner {
     /**
-     * This program owns the shard until {@link #revoked} is called. The method may return at once, or do the shard's work
-     * itself: the thread is interrupted when the ownership ends.
+     * Called when this program becomes the owner of a shard. It owns the shard until {@link #revoked} is called. The method may return at
+     * once, or do the shard's work itself: the thread is interrupted when the ownership ends.
      *
      * @param shard the number of the shard, from 0
      * @param leadership its token is larger than that of every earlier owner. Send it with each write for this shard

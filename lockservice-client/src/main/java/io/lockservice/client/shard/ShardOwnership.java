@@ -30,7 +30,9 @@ import java.util.zip.CRC32;
  * </ul>
  */
 public final class ShardOwnership implements AutoCloseable {
-    /** The largest number of shards. The last member alive owns them all, with a thread for each. */
+    /**
+     * The largest number of shards. It limits the number of threads: a single remaining member owns all shards, and runs a thread for each.
+     */
     public static final int MAX_SHARDS = 1_024;
 
     private final LockServiceClient client;

@@ -10,20 +10,20 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * error. Thread-safe.
  *
  * <p>If the cell does not answer, {@code extend} throws {@code LockException}, and {@code unlock} returns after 3 s while the client
- * retries the release. A late {@code unlock} never releases somebody else's lock. After {@code extend}, {@code lockAtLeastFor} is at
- * most the first {@code lockAtMostFor}.
+ * retries the release. A late {@code unlock} never releases somebody else's lock. The {@code lockAtLeastFor} of an {@code extend} must not
+ * exceed the {@code lockAtMostFor} with which the lock was acquired.
  */
 public final class FencedSimpleLock extends AbstractSimpleLock {
     private final LockServiceLockProvider provider;
     private final TimedHold hold;
-    private final long beginNanos;
+    private final long lockedOrExtendedAtNanos;
 
     FencedSimpleLock(
-            LockConfiguration configuration, LockServiceLockProvider provider, TimedHold hold, long beginNanos) {
+            LockConfiguration configuration, LockServiceLockProvider provider, TimedHold hold, long lockedOrExtendedAtNanos) {
         super(configuration);
         this.provider = provider;
         this.hold = hold;
-        this.beginNanos = beginNanos;
+        this.lockedOrExtendedAtNanos = lockedOrExtendedAtNanos;
     }
 
     /** Returns the fencing token: larger than that of every earlier holder, and unchanged by {@link #extend}. */
@@ -53,7 +53,7 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
 
     @Override
     protected void doUnlock() {
-        provider.unlock(hold, beginNanos + lockConfiguration.getLockAtLeastFor().toNanos());
+        provider.unlock(hold, lockedOrExtendedAtNanos + lockConfiguration.getLockAtLeastFor().toNanos());
     }
 
     @Override

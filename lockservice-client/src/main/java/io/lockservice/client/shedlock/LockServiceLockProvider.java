@@ -22,13 +22,13 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
 /**
- * A ShedLock provider that keeps the locks in a cell. The cell measures all times on its monotonic clocks, so they hold even if
+ * A ShedLock provider that keeps the locks in a cell. The cell measures all times on its monotonic clocks, so these settings apply even if
  * this program dies or its wall clock changes:
  *
  * <ul>
- *   <li><b>lockAtMostFor</b>: every lock has a session of its own, with this time as its lease. If its
- *       holder is paused, cut off or dead, the lock stays held, but only for this time. A running program ends it on time.
- *       Otherwise the cell may release it up to one second late, and a leader change can add up to 35 s.
+ *   <li><b>lockAtMostFor</b>: every lock has a session of its own, with this time as its lease. If its holder is paused, cut off or dead,
+ *       the lock stays held, but only for this time. A running program releases the lock on time. Otherwise the cell may release it up to
+ *       one second late, and a leader change can add up to 35 s.
  *   <li><b>lockAtLeastFor</b>: if a lock is unlocked earlier, the cell releases it when this time is over, even if the
  *       program has ended by then.
  *   <li><b>extend</b>: extends the lease if the lock is still held; otherwise the lock stays lost. Beyond the first
@@ -121,8 +121,8 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Releases the lock now, or at {@code endNanos} if that is later. Does not throw if the cell does not respond, because the
-     * caller's task may itself have just failed. The release is retried, and at the latest the lock ends with its lease.
+     * Releases the lock now, or at {@code endNanos} if that is later. Does not throw if the cell does not respond, because that could hide
+     * an exception of the caller's task. The release is retried, and at the latest the lock ends with its lease.
      */
     void unlock(TimedHold hold, long endNanos) {
         BlockingCall<Void> releasing = startOnLoop(() -> hold.release(endNanos));

@@ -19,9 +19,9 @@ import org.springframework.integration.util.CheckedCallable;
  * <p>The locks are {@link ThreadLocks} with a session of their own. {@link #close()} ends the session, as {@link ThreadLocks#close()}
  * does. Thread-safe, but not for event loops.
  *
- * <p>Make {@code close()} the bean's destroy method. Spring's {@code LockRegistryLeaderInitiator} learns of a loss only at its next
- * heartbeat, and unlocks before your tasks have ended. After its session was in jeopardy, its {@code stop()} and {@code yield()} can
- * leave the lock held. So prefer the starter's election, or {@code LeaderElection}.
+ * <p>Make {@code close()} the bean's destroy method. Spring's {@code LockRegistryLeaderInitiator} learns of a lost lock only at its next
+ * heartbeat, and unlocks before your tasks have ended. After its session was in jeopardy, its {@code stop()} and {@code yield()} can leave
+ * the lock held. So prefer the election of the Spring Boot starter, or {@code LeaderElection}.
  */
 public final class LockServiceLockRegistry implements ExpirableLockRegistry<ThreadLock>, AutoCloseable {
     private final ThreadLocks locks;

@@ -68,8 +68,8 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
     }
 
     /**
-     * Runs a query of the cell, and emits the result on Reactor's parallel scheduler. The result first leaves the client's own thread,
-     * because a slow subscriber or a blocking scheduler would delay keep-alives there.
+     * Runs a query of the cell, and emits the result on Reactor's parallel scheduler. A worker thread hands the result to that scheduler.
+     * The client's event loop must not do so, because a slow subscriber or a blocking scheduler would delay its keep-alives.
      */
     private <T> Mono<T> queryCell(Supplier<Future<T>> query) {
         return Mono.fromCompletionStage(() -> query.get().toCompletionStage())

@@ -62,7 +62,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         private Health operatorHealth = Health.UP;
 
         /** Whether the cell has ever stored this instance with the status up. */
-        private volatile boolean wasUp;
+        private volatile boolean wasEverUp;
 
         Entry(Registration registration) {
             this.registration = registration;
@@ -122,7 +122,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         return entry;
     }
 
-    /** Says whether the application is ready for the instance's traffic, also before it is registered. Returns at once. */
+    /** Reports whether the instance is ready for traffic. May be called before the instance is registered. Returns at once. */
     public synchronized void report(LockServiceRegistration registration, Health health) {
         Key key = Key.of(registration);
         reportedHealth.compute(key, (same, before) -> health.isUp() ? null : health);
@@ -135,7 +135,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /**
      * Reports the instance as draining, and waits for the cell.
      *
-     * @return false if the instance has never been up in the cell, so that no caller knows it
+     * @return false if the instance has never been up in the cell, so no client can have discovered it
      */
     public boolean drain(LockServiceRegistration registration, String reason) {
         Entry entry;
@@ -143,10 +143,10 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
             report(registration, Health.draining(reason));
             entry = entries.get(Key.of(registration));
         }
-        if (entry != null && (entry.wasUp || entry.registration.isRegistered())) {
+        if (entry != null && (entry.wasEverUp || entry.registration.isRegistered())) {
             awaitStatus(entry);
         }
-        return entry != null && entry.wasUp;
+        return entry != null && entry.wasEverUp;
     }
 
     private Health effectiveHealth(Key key, Health operatorHealth) {
@@ -161,7 +161,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
 
     private static void recordWhenStoredAsUp(Entry entry, Health health) {
         if (health.isUp()) {
-            entry.registration.registered().onSuccess(stored -> entry.wasUp = true);
+            entry.registration.registered().onSuccess(stored -> entry.wasEverUp = true);
         }
     }
 
@@ -179,7 +179,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         synchronized (this) {
             startDeregistration(entries.remove(Key.of(registration)), leaving);
         }
-        await(leaving);
+        awaitDeregistrations(leaving);
     }
 
     /** Deregisters all instances that were registered here. This object can still register instances afterwards. */
@@ -190,7 +190,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
             entries.values().forEach(each -> startDeregistration(each, leaving));
             entries.clear();
         }
-        await(leaving);
+        awaitDeregistrations(leaving);
     }
 
     /**
@@ -236,8 +236,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Starts to deregister. Call it with the monitor held, so that a new registration of the same instance comes later and
-     * waits for the end of this one.
+     * Starts to deregister the entry's instance, and adds its registration to {@code leaving}. Call it with the registry's monitor held, so
+     * that a concurrent {@link #register} of the same instance is ordered after the deregistration.
      */
     private static void startDeregistration(@Nullable Entry entry, List<Registration> leaving) {
         Registration held = entry == null ? null : entry.registration;
@@ -248,7 +248,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /** Waits for all these deregistrations in parallel, so that many instances take no longer than one. */
-    private void await(List<Registration> leaving) {
+    private void awaitDeregistrations(List<Registration> leaving) {
         if (leaving.isEmpty()) {
             return;
         }

@@ -48,7 +48,7 @@ public final class LockServiceInfrastructure implements StorkInfrastructure {
         return delegate.getObservationCollector();
     }
 
-    /** Keeps one object for each class, like Stork's default infrastructure. That class is not used, because it needs a further library. */
+    /** Caches one utility object per class. It replaces Stork's default infrastructure, which would need another dependency. */
     private static final class CachingInfrastructure implements StorkInfrastructure {
         private final Map<Class<?>, Object> utilities = new ConcurrentHashMap<>();
 

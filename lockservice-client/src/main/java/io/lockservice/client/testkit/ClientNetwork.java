@@ -128,13 +128,13 @@ public final class ClientNetwork {
             }
         }
         List<Future<Void>> done = proxies.entrySet().stream()
-                .filter(each -> isOneOf(each.getKey(), replicas))
+                .filter(each -> isReplicaSelected(each.getKey(), replicas))
                 .map(each -> action.apply(each.getValue()))
                 .toList();
         BoundedWaits.await(Future.join(done), "changing the network of " + name);
     }
 
-    private static boolean isOneOf(int id, int... replicas) {
+    private static boolean isReplicaSelected(int id, int... replicas) {
         for (int each : replicas) {
             if (each == id) {
                 return true;

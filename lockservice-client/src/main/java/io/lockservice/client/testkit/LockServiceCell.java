@@ -200,8 +200,8 @@ public final class LockServiceCell implements AutoCloseable {
     private void runChecksAfterFault() {
         if (hadFaultSinceCheck) {
             hadFaultSinceCheck = false;
-            // Check the clients only if the cell serves and no replica is paused, because a client may be waiting for
-            // that replica.
+            // Skip the checks of the clients if the majority is down or a replica is paused, because a client may then
+            // still be waiting for a reply.
             boolean isServing = replicas.isMajorityRunning()
                     && servers().size() == running().size();
             ServiceLoader.load(CellCheck.class)
@@ -312,7 +312,7 @@ public final class LockServiceCell implements AutoCloseable {
         if (BoundedWaits.await(over, "asking the cell for the session")) {
             return true;
         }
-        // Expire the session again, because the leader may have changed before it did so.
+        // The session is still alive. Ask again, because a leader change may have lost the request to expire it.
         replicas.expire(session);
         sleep();
         return null;

@@ -24,7 +24,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * to it, and a {@link Session} of that client. It leaves a parameter with an annotation such as {@code @Autowired} or {@code @Mock} to the
  * extension of that annotation.
  *
- * <p>The first parameter starts the cell. It is shared by all tests of the class and its nested classes, unless
+ * <p>The cell starts when the first such parameter is needed. It is shared by all tests of the class and its nested classes, unless
  * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. The exception is a
  * shared cell whose client or session is a parameter of a constructor or of a {@code BeforeAll} method: all tests of the class then share
  * that client and session.

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Marks a test class that uses a cell, or a single test, which then has a cell of its own. {@link LockServiceExtension} lists the
  * parameters that tests can have.
  *
- * <p>The annotation also counts on a superclass, an interface, an enclosing class, or an annotation of your own. The one nearest
- * to the test decides.
+ * <p>The annotation also takes effect on a superclass, an interface, an enclosing class, or an annotation of your own. The one nearest to
+ * the test decides.
  */
 @Documented
 @Inherited

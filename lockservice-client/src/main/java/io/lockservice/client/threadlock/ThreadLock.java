@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * locked it: {@link #tryLock()} returns false, {@link #lock()} and {@link #unlock()} throw {@link LostLockException}. Other
  * threads need not wait for that, and may already have the lock.
  *
- * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held. If the cell does
- * not answer, {@link #lock()} and {@link #lockInterruptibly()} throw one after the client's operation timeout. {@code tryLock}
- * returns false instead, when its time is over or after 3 s if it has none.
+ * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held. If the cell does not answer,
+ * {@link #lock()} and {@link #lockInterruptibly()} throw one after the client's operation timeout. {@code tryLock} returns false instead,
+ * after its timeout, or after 3 s if it has no timeout.
  *
- * <p>While the cell does not answer, a thread that is already in its queue keeps waiting in {@code lock()}, and {@code tryLock} with
- * a time waits at least 100 ms. If a thread dies without unlocking, its lock stays held until the session ends or an operator
+ * <p>While the cell does not answer, a thread that is already in the lock's wait queue keeps waiting in {@code lock()}, and {@code tryLock}
+ * with a timeout waits at least 100 ms. If a thread dies without unlocking, its lock stays held until the session ends or an operator
  * releases it.
  */
 public final class ThreadLock implements Lock {
@@ -42,12 +42,12 @@ public final class ThreadLock implements Lock {
 
     private final ThreadLocks locks;
     private final String name;
-    private volatile long lastUsedNanos;
+    private volatile long lastUsedAtNanos;
 
     ThreadLock(ThreadLocks locks, String name) {
         this.locks = locks;
         this.name = name;
-        this.lastUsedNanos = locks.nanoTime();
+        this.lastUsedAtNanos = locks.nanoTime();
     }
 
     /** The name of the node that is locked. */
@@ -70,7 +70,7 @@ public final class ThreadLock implements Lock {
      * Whether the calling thread has locked this lock, and has neither unlocked nor lost it. Sends nothing.
      *
      * <p>The result stays true while the session is in jeopardy, because the thread still has to unlock. {@link #token()} tells whether the
-     * lock is certainly held. A thread that has learnt of a loss in this way need not unlock, and can lock again.
+     * lock is certainly held. Once this method has returned false for a lost lock, the thread need not unlock, and can lock again.
      */
     public boolean isHeldByCurrentThread() {
         Hold hold = locks.holds().get(locks, name);
@@ -174,7 +174,7 @@ public final class ThreadLock implements Lock {
             WaitLimits limits = WaitLimits.ONE_ANSWER;
             BlockingCall.begin(locks.loop(), hold.lock::release).getUninterruptibly(limits.nanos());
         } catch (TimeoutException | RuntimeException e) {
-            // Do not throw: if the caller's own work has just failed, that exception must stay visible.
+            // Only log: unlock() often runs in a finally block, where throwing would hide the caller's own exception.
             LOG.log(
                     System.Logger.Level.WARNING,
                     "the cell has not confirmed the release of " + name + " yet; it is retried");
@@ -219,7 +219,7 @@ public final class ThreadLock implements Lock {
     }
 
     boolean isUnusedSince(long nanos) {
-        return lastUsedNanos - nanos <= 0;
+        return lastUsedAtNanos - nanos <= 0;
     }
 
     private static void throwIfInterrupted() throws InterruptedException {
@@ -289,7 +289,7 @@ public final class ThreadLock implements Lock {
                             + " already, through another ThreadLocks or another form of its name, so it would wait"
                             + " forever");
         }
-        lastUsedNanos = locks.nanoTime();
+        lastUsedAtNanos = locks.nanoTime();
         // Name this thread in the request, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
                 .withActor("thread-" + Thread.currentThread().getId());
@@ -334,7 +334,7 @@ public final class ThreadLock implements Lock {
 
     /** Ends this thread's hold. */
     private void endHold(Hold hold) {
-        lastUsedNanos = locks.nanoTime();
+        lastUsedAtNanos = locks.nanoTime();
         locks.holds().remove(locks, name);
         locks.heldLocksByName().remove(name, hold.lock);
         locks.loop().execute(hold.claim::end);

@@ -41,8 +41,8 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * Locks that are held with their own session. The lease in {@code options} decides how soon the locks of a crashed program
-     * are free.
+     * Creates a {@code ThreadLocks} that opens its own session, one for all its locks. The lease in {@code options} decides how soon the
+     * locks of a crashed program are free.
      */
     public static ThreadLocks with(LockServiceClient client, SessionOptions options) {
         return new ThreadLocks(client, null, new SharedSession(client, options));
@@ -54,7 +54,7 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * The lock of the node {@code name}. The same text returns the same object, so always write a name in the same way.
+     * The lock of the node {@code name}. Locks are cached by the exact string, so always spell a node's name in the same way.
      *
      * @throws IllegalArgumentException if {@code name} is not a valid name of a node
      */
@@ -63,8 +63,8 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * Forgets locks that nobody has used for {@code ageMs}, except those that are held. A forgotten {@link ThreadLock} still
-     * works: it is the same lock as a new object for its name.
+     * Forgets locks that nobody has used for {@code ageMs}, except those that are held. A forgotten {@link ThreadLock} still works: it
+     * shares its state with the object that {@link #lock} creates later for the same name.
      */
     public void forgetUnused(long ageMs) {
         long sinceNanos = nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs);
@@ -93,8 +93,8 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * Whether no thread of this program holds the lock. A lost lock counts as free and is removed, because its thread may have
-     * ended.
+     * Whether no thread of this program holds the lock. Also removes a lost lock from {@link #heldLocksByName}, because its thread may have
+     * ended without unlocking.
      */
     private boolean isFree(String name) {
         return heldLocksByName.computeIfPresent(name, (key, lock) -> lock.isOver() ? null : lock) == null;

@@ -1,9 +1,9 @@
 package io.lockservice.client.transport;
 
 /**
- * The kind of a call. Chubby lost sessions when keep-alives queued behind bulk data on one connection (Burrows, section
- * 4.1). So by HTTP each lane has its own connections, and on a channel keep-alives are sent before all other waiting
- * calls.
+ * The traffic class of a call. Lanes keep other calls from delaying keep-alives: over HTTP each lane has its own connections, and on a
+ * WebSocket channel keep-alives are sent first. Chubby lost sessions when keep-alives queued behind bulk data on one connection (Burrows,
+ * section 4.1).
  */
 public enum Lane {
     /** Keep-alives only. */

@@ -8,12 +8,12 @@ import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to one HTTP request. {@link #verdict} tells whether it came from the cell.
+ * The response to one HTTP request. {@link #verdict} tells whether it came from the cell, and not from something else such as a proxy.
  *
  * @param status the HTTP status
  * @param headers with case-insensitive names
  * @param body empty if there was none
- * @param isWhole whether it came over a channel, so that the body is known to be complete. An answer by HTTP may be truncated
+ * @param isWhole whether the body is known to be complete. True over a WebSocket channel; a plain HTTP response may be truncated
  */
 public record Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
     private static final int FIRST_ERROR_STATUS = 400;
@@ -54,7 +54,7 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
         return headers.get(name);
     }
 
-    /** The id of the cell that has answered; empty if the replica knows none, as before version 9. */
+    /** The id of the cell that has answered; empty if the replica sent none. Replicas before protocol version 9 never send one. */
     public String cellId() {
         String id = headers.get(Call.CELL_ID);
         return id == null ? "" : id;

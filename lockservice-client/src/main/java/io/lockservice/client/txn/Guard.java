@@ -47,7 +47,7 @@ public final class Guard {
         return new Guard(JsonObject.of("name", name, "contentGeneration", contentGeneration));
     }
 
-    /** Holds if the grant that this sequencer describes is valid. It may be that of another session. */
+    /** Holds if this sequencer is valid, which means that its holder still has the lock. The holder may be another session. */
     public static Guard held(String sequencer) {
         return new Guard(JsonObject.of("sequencer", sequencer));
     }
@@ -63,9 +63,8 @@ public final class Guard {
     }
 
     /**
-     * Holds if the session's turn, a sequence number, is at least {@code from} and less than {@code next}. The turn starts at 0. If all
-     * guards hold, it becomes {@code next}, even if a step fails. This keeps transactions in order that are sent without waiting for each
-     * other.
+     * Orders the pipelined transactions of a session. The cell keeps a sequence number for each session, its <i>turn</i>, which starts at
+     * 0. The guard holds if {@code from <= turn < next}. If all guards hold, the turn becomes {@code next}, even if a step fails.
      */
     public static Guard turn(long from, long next) {
         return new Guard(JsonObject.of("from", from, "turn", next));
@@ -76,7 +75,7 @@ public final class Guard {
         return new Guard(JsonObject.of("turn", next));
     }
 
-    boolean writes() {
+    boolean setsSessionTurn() {
         return json.containsKey("turn");
     }
 }

@@ -125,8 +125,8 @@ public final class Step<T> {
     }
 
     /**
-     * Fails with {@code generation-mismatch} if the node has this attribute, and none of the space-separated words in its value is in
-     * {@code oneOf}.
+     * Checks that one of the space-separated words in the attribute's value is in {@code oneOf}, and fails with {@code generation-mismatch}
+     * otherwise. A node without this attribute passes the check.
      */
     public static Step<Void> expectAttribute(String name, String attribute, List<String> oneOf) {
         return stepWithoutResult(operationJson("expect", name)
@@ -176,7 +176,7 @@ public final class Step<T> {
         return committer;
     }
 
-    boolean writes() {
+    boolean isWriteOperation() {
         return !List.of("read", "expect").contains(json.getString("op", ""));
     }
 

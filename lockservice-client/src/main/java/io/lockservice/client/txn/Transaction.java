@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A transaction has at most 128 guards and steps. It is immutable, so each method returns a new one, and it can be committed
  * any number of times.
  *
- * <p>By default a transaction may have about 1 MiB. Only a lock's step creates missing directories. The caches of sessions see its
- * writes, even if it is committed without a session.
+ * <p>By default a transaction is limited to about 1 MiB. Only a step that acquires a lock creates missing directories. The caches of
+ * sessions see a transaction's writes, even if it is committed without a session.
  */
 public final class Transaction {
     private final List<Guard> guards;
@@ -95,8 +95,8 @@ public final class Transaction {
     }
 
     /**
-     * Returns a repeat of this transaction, which finds out whether the first commit was executed: see {@link Operation#settling}. Commit
-     * it with the same session or client as before.
+     * Returns a copy for retrying a commit whose outcome is unknown. The cell detects the duplicate, so the transaction is executed at most
+     * once: see {@link Operation#settling}. Commit it with the same session or client as before.
      *
      * @throws IllegalStateException if it has steps for locks, because the client has released those locks by now
      */
@@ -116,7 +116,7 @@ public final class Transaction {
      */
     public Pending<TransactionResult> commit(LockServiceClient client) {
         return findCommitter().isEmpty()
-                ? client.call(call()).map(result -> recordRefusedFences(result, client))
+                ? client.call(call()).map(result -> recordRefusedSequencers(result, client))
                 : Pending.failed(new LockServiceException(
                         ProblemCode.SESSION_REQUIRED.label(), "locks belong to a session; commit this with one"));
     }
@@ -130,14 +130,15 @@ public final class Transaction {
         return findCommitter()
                 .map(each -> each.commit(this, session))
                 .orElseGet(() -> session.call(call()))
-                .map(result -> recordRefusedFences(result, session.client()));
+                .map(result -> recordRefusedSequencers(result, session.client()));
     }
 
     /**
-     * If a guard has failed, records that the program was warned about each lock that a {@link Guard#held} names. The cell does not say
-     * which guard failed, so the program must assume that any of those locks may be lost.
+     * If a guard has failed, records the sequencer of every {@link Guard#held} as refused, because the cell does not say which guard it
+     * was. {@code HeldLock.close} uses this record: it throws only for a loss that the program has not noticed, and a program whose
+     * sequencer was refused has noticed.
      */
-    private TransactionResult recordRefusedFences(TransactionResult result, LockServiceClient client) {
+    private TransactionResult recordRefusedSequencers(TransactionResult result, LockServiceClient client) {
         if (!result.succeeded()) {
             guards.stream()
                     .filter(guard -> guard.json.containsKey("sequencer"))
@@ -156,8 +157,8 @@ public final class Transaction {
         putJsonArray(body, "guards", guards.stream().map(each -> each.json));
         putJsonArray(body, "then", then.stream().map(each -> each.json));
         putJsonArray(body, "else", otherwise.stream().map(each -> each.json));
-        boolean writes = guards.stream().anyMatch(Guard::writes)
-                || concatSteps(then, otherwise).stream().anyMatch(Step::writes);
+        boolean writes = guards.stream().anyMatch(Guard::setsSessionTurn)
+                || concatSteps(then, otherwise).stream().anyMatch(Step::isWriteOperation);
         OutcomeUnknownException earlier = unknownOutcome;
         return NodeApi.runTransaction(body, writes)
                 .with(operation -> earlier == null ? operation : operation.settling(earlier))

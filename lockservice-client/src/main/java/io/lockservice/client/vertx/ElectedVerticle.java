@@ -42,7 +42,7 @@ public final class ElectedVerticle {
     private final Vertx vertx;
     private final LeaderElection election;
     private final Deployments deployments;
-    private volatile @Nullable String anchorDeploymentId;
+    private volatile @Nullable String closeHookDeploymentId;
 
     private ElectedVerticle(Vertx vertx, LeaderElection election, Deployments deployments) {
         this.vertx = vertx;
@@ -78,13 +78,13 @@ public final class ElectedVerticle {
             ElectionOptions options) {
         Checked.nodeName("an election", name);
         DeploymentOptions copy = new DeploymentOptions(deployment);
-        Anchor anchor = new Anchor(context -> {
+        CloseHookVerticle closeHook = new CloseHookVerticle(context -> {
             Deployments deployments = new Deployments(context, verticle, copy);
             LeaderElection election = LeaderElection.candidate(client, name, deployments, options);
             deployments.onGone(election::resign);
             return new ElectedVerticle(vertx, election, deployments);
         });
-        return vertx.deployVerticle(anchor).map(anchor::onDeployed);
+        return vertx.deployVerticle(closeHook).map(closeHook::onDeployed);
     }
 
     /**
@@ -121,7 +121,7 @@ public final class ElectedVerticle {
      */
     public Future<Void> undeploy() {
         return election.shutdown().transform(down -> {
-            String id = anchorDeploymentId;
+            String id = closeHookDeploymentId;
             return id == null || !vertx.deploymentIDs().contains(id)
                     ? Future.succeededFuture()
                     : vertx.undeploy(id).otherwiseEmpty();
@@ -145,11 +145,11 @@ public final class ElectedVerticle {
     }
 
     /** A verticle without work of its own that ends the candidacy when its Vert.x is closed. */
-    private static final class Anchor implements Deployable {
+    private static final class CloseHookVerticle implements Deployable {
         private final Function<Context, ElectedVerticle> start;
         private volatile @Nullable ElectedVerticle started;
 
-        Anchor(Function<Context, ElectedVerticle> start) {
+        CloseHookVerticle(Function<Context, ElectedVerticle> start) {
             this.start = start;
         }
 
@@ -170,7 +170,7 @@ public final class ElectedVerticle {
             if (present == null) {
                 throw new IllegalStateException("not deployed");
             }
-            present.anchorDeploymentId = id;
+            present.closeHookDeploymentId = id;
             return present;
         }
     }

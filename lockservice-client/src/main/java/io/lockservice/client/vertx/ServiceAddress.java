@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The name of a service as a Vert.x address: {@code http.request(ServiceAddress.of("web").request())}.
  *
- * <p>It is a socket address for the sake of {@code RequestOptions.setServer}. For any other address, Vert.x sends no {@code Host}
- * header since 5.1, and most servers refuse such a request.
+ * <p>This record implements {@link SocketAddress} so that you can also pass it to {@code RequestOptions.setServer}. Since version 5.1,
+ * Vert.x sends a {@code Host} header only for that type of address, and most servers refuse a request without the header.
  *
  * @param service the name of the service
  * @param tag selects the instances with this tag; null selects all
@@ -22,7 +22,7 @@ public record ServiceAddress(String service, @Nullable String tag, List<String> 
      * Whether {@link #host} must return the service's name, which is so from Vert.x 5.1 on. Vert.x 5.0 fills in the {@code Host} header
      * itself if the address has no host. The class {@code HttpClientConfig} tells the two apart, because 5.0 lacks it.
      */
-    private static final boolean NEEDS_HOST = RequestOptions.class.getResource("HttpClientConfig.class") != null;
+    private static final boolean VERTX_NEEDS_HOST_NAME = RequestOptions.class.getResource("HttpClientConfig.class") != null;
 
     /** A service address that has no host, so that TLS checks an instance's certificate against the instance's own address. */
     record WithoutHost(ServiceAddress address) implements Address {}
@@ -64,7 +64,7 @@ public record ServiceAddress(String service, @Nullable String tag, List<String> 
 
     @Override
     public @Nullable String host() {
-        return NEEDS_HOST ? service : null;
+        return VERTX_NEEDS_HOST_NAME ? service : null;
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
      * Returns a load balancer that chooses with {@code balancer}, which can use weights and metadata. Only for clients with a
      * {@link ServiceResolver}.
      *
-     * <p>The load balancers of Vert.x work too.
+     * <p>Such a client can also use the built-in load balancers of Vert.x.
      */
     public static LoadBalancer balancing(Balancer balancer) {
         return servers -> {

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The copy goes from one state that the cell has had to a later one, so the changes of a transaction appear together. It may skip
  * states. While the cell cannot be reached, it keeps the last one. If events are lost, it loads the tree again and reports the differences.
  *
- * <p>Names spell the cell as the given root does, such as {@code local}. A directory has empty content. A stat is that of the node's own
- * last event, so {@code childCount} and {@code childGeneration} may be outdated.
+ * <p>If the given root begins with {@code /ls/local}, so do all names in the copy. A directory has empty content. A node's stat is not
+ * updated by the events of its children, so {@code childCount} and {@code childGeneration} may be outdated.
  *
  * <p>The tree is in the heap twice during a load. The copy is not updated while files change faster than it can read them, because events
  * keep no old contents. It leaves out what the client may not read, and all below it. If the client may no longer read the root, the copy
@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeCache implements AutoCloseable {
     /**
-     * The shortest interval between periodic reloads. Only a reload shows a change of the client's permissions that has no visible event.
+     * The shortest interval between periodic reloads. They are needed because the client gets no event for some changes of its permissions.
      */
-    private static final long RELOAD_MS = 60_000;
+    private static final long MIN_RELOAD_INTERVAL_MS = 60_000;
 
     /** The average rate that periodic reloads must not exceed. A large tree is therefore reloaded less often. */
     private static final long RELOAD_BYTES_PER_MS = 10;
@@ -64,8 +64,8 @@ public final class TreeCache implements AutoCloseable {
     /** The changes that are collected for the next update; null while the tree has to be loaded. */
     private @Nullable PendingTreeState pendingState;
 
-    private long nextReloadNanos;
-    private boolean isOtherCell;
+    private long nextReloadAtNanos;
+    private boolean wasCellReplaced;
 
     private TreeCache(LockServiceClient client, String root, WatchOptions options) {
         this.loop = client.loop();
@@ -173,7 +173,7 @@ public final class TreeCache implements AutoCloseable {
 
     private Future<Void> applyBatch(Feed.Batch batch) {
         Gap gap = batch.gap();
-        isOtherCell |= gap != null && gap.isOtherCell() && revision >= 0;
+        wasCellReplaced |= gap != null && gap.isOtherCell() && revision >= 0;
         PendingTreeState next = pendingState;
         if (next == null || gap != null || !batch.events().stream().allMatch(next::apply)) {
             return loadTree();
@@ -182,10 +182,10 @@ public final class TreeCache implements AutoCloseable {
             feed.hurry();
             return Future.succeededFuture();
         }
-        boolean isDue = loop.nanoTime() - nextReloadNanos >= 0;
+        boolean isDue = loop.nanoTime() - nextReloadAtNanos >= 0;
         if (next.lacksContent()) {
-            // A file's new content is still missing, and a later event should bring it. Reload if none came or a reload
-            // is due, because the client may have lost the permission to see that event.
+            // An event lacked its content because the file has changed again, so wait for the event of that change. The
+            // client may have lost the permission to see it, so reload if the batch is empty or a reload is due.
             return batch.events().isEmpty() || isDue ? loadTree() : Future.succeededFuture();
         }
         return publishUpdate(next, batch.revision()).compose(notified -> isDue ? loadTree() : Future.succeededFuture());
@@ -195,14 +195,14 @@ public final class TreeCache implements AutoCloseable {
         TreeUpdate update;
         synchronized (nodes) {
             update = new TreeUpdate(
-                    isOtherCell ? batchRevision : Math.max(revision, batchRevision),
+                    wasCellReplaced ? batchRevision : Math.max(revision, batchRevision),
                     next.commit(),
                     revision < 0,
-                    isOtherCell);
+                    wasCellReplaced);
             revision = update.revision();
         }
         pendingState = new PendingTreeState(root, nodes, false);
-        isOtherCell = false;
+        wasCellReplaced = false;
         boolean shouldNotify =
                 update.isFirst() || update.isOtherCell() || !update.changes().isEmpty();
         Future<Void> notified = shouldNotify
@@ -213,8 +213,8 @@ public final class TreeCache implements AutoCloseable {
     }
 
     /**
-     * Reads the whole tree into a new {@link PendingTreeState}. Readers see it only after the next batch of events, which confirms that the
-     * tree and the events come from the same cell.
+     * Reads the whole tree into a new {@link PendingTreeState}. The tree is published only with the next batch of events, because that
+     * batch reveals whether the cell was recreated or restored during the load.
      */
     private Future<Void> loadTree() {
         pendingState = null;
@@ -235,8 +235,8 @@ public final class TreeCache implements AutoCloseable {
                 })
                 .map(loaded -> {
                     pendingState = loading;
-                    long reloadMs = Math.max(RELOAD_MS, loading.loadedBytes() / RELOAD_BYTES_PER_MS);
-                    nextReloadNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);
+                    long reloadMs = Math.max(MIN_RELOAD_INTERVAL_MS, loading.loadedBytes() / RELOAD_BYTES_PER_MS);
+                    nextReloadAtNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);
                     feed.hurry();
                     return null;
                 });

@@ -39,7 +39,7 @@ public final class WatchEvent {
                 return new WatchEvent(rawEvent, watchedName, cellId, type, rawEvent.content());
             }
         }
-        return options.hasUnknownTypes ? new WatchEvent(rawEvent, watchedName, cellId, null, null) : null;
+        return options.reportsUnknownEventTypes ? new WatchEvent(rawEvent, watchedName, cellId, null, null) : null;
     }
 
     WatchEvent withContent(@Nullable Content read) {
@@ -70,7 +70,8 @@ public final class WatchEvent {
     }
 
     /**
-     * Same as {@link #name}, but the cell is spelled as in the watched name, such as {@code local}. A {@link TreeCache} has these names.
+     * Same as {@link #name}, but begins with {@code /ls/local} if the watched name does. A {@link TreeCache} names its nodes in the same
+     * way.
      */
     public String nameAsWatched() {
         return name().isEmpty() ? "" : PendingTreeState.spelledLike(watchedName, name());
@@ -85,8 +86,8 @@ public final class WatchEvent {
     }
 
     /**
-     * What was written, if this event creates or writes a file. Events keep no old contents. So this is null if the file has been
-     * written again or deleted since, and then a later event follows. Do not modify the bytes.
+     * The file's new content, if this event creates or writes a file. Null if the file has since been written again or deleted, because the
+     * cell keeps no old contents for events. A later event then reports that change. Do not modify the bytes.
      */
     public @Nullable Content content() {
         return content;

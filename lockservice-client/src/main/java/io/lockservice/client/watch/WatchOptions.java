@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchOptions {
     final boolean isRecursive;
     final boolean hasContent;
-    final boolean hasUnknownTypes;
+    final boolean reportsUnknownEventTypes;
     final @Nullable Long since;
     final String cellId;
     final @Nullable Executor executor;
@@ -17,13 +17,13 @@ public final class WatchOptions {
     private WatchOptions(
             boolean isRecursive,
             boolean hasContent,
-            boolean hasUnknownTypes,
+            boolean reportsUnknownEventTypes,
             @Nullable Long since,
             String cellId,
             @Nullable Executor executor) {
         this.isRecursive = isRecursive;
         this.hasContent = hasContent;
-        this.hasUnknownTypes = hasUnknownTypes;
+        this.reportsUnknownEventTypes = reportsUnknownEventTypes;
         this.since = since;
         this.cellId = cellId;
         this.executor = executor;
@@ -55,20 +55,20 @@ public final class WatchOptions {
         if (revision < 0) {
             throw new IllegalArgumentException("a revision is 0 or more, but this is " + revision);
         }
-        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, revision, Checked.cellId(cellId), executor);
+        return new WatchOptions(isRecursive, hasContent, reportsUnknownEventTypes, revision, Checked.cellId(cellId), executor);
     }
 
     /** Returns a copy whose events leave out the contents of files. */
     public WatchOptions withoutContent() {
-        return new WatchOptions(isRecursive, false, hasUnknownTypes, since, cellId, executor);
+        return new WatchOptions(isRecursive, false, reportsUnknownEventTypes, since, cellId, executor);
     }
 
     /**
      * Returns a copy whose listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not
-     * block. The executor is never called on the loop, so it too may block, or run the listener on the thread that calls it.
+     * block. Tasks are never submitted from the event loop, so {@link Executor#execute} may block, or run the task directly.
      */
     public WatchOptions withExecutor(Executor value) {
-        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, since, cellId, Objects.requireNonNull(value));
+        return new WatchOptions(isRecursive, hasContent, reportsUnknownEventTypes, since, cellId, Objects.requireNonNull(value));
     }
 
     /**

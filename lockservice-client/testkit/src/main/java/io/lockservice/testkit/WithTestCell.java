@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Lets a test class of JUnit 5 or 6 use the {@linkplain TestCell#shared shared cell}. The cell starts before the application of a
- * framework, which then uses it. Methods can have a {@link TestCell} as a parameter.
+ * Lets a test class of JUnit 5 or 6 use the {@linkplain TestCell#shared shared cell}. If a framework such as Spring starts the application
+ * under test, the cell starts first, and the application connects to it. Methods can have a {@link TestCell} as a parameter.
  *
  * <p>After each test, the faults end and the cell's {@linkplain TestCell#client clients} are closed. Its files stay. JUnit runs no two such
  * classes at the same time.
