@@ -37,8 +37,8 @@ public interface Hold extends AutoCloseable {
     /**
      * Sleeps until the lock is lost or closed, but at most this long. Use it for the pauses of your work.
      *
-     * @return false if the lock is still held. Inside {@link LeaderWork#lead}, a loss also interrupts the thread, but this call then
-     *     returns true instead of throwing
+     * @return true if the lock is lost or closed, and false after the timeout. Inside {@link LeaderWork#lead}, a loss also interrupts the
+     *     thread, but this call then returns true instead of throwing
      */
     boolean waitLost(Duration timeout) throws InterruptedException;
 

@@ -52,8 +52,8 @@ public interface LockService extends AutoCloseable {
      * one at a time. Once this client has reached the cell, the wait outlasts outages.
      *
      * @param name the name of a node, such as {@code /ls/local/app/nightly}. It need not exist
-     * @throws CellException {@code deadlock} if this thread has taken the same lock before, in any mode, and that hold lasts. Locks are not
-     *     reentrant. A thread that passes its holds to others can wait for them with {@link #tryLock} or {@link #async()}
+     * @throws CellException {@code deadlock} if this thread has taken the same lock, in any mode, and the hold is still open. Locks are not
+     *     reentrant. If another thread will close that hold, request the lock again with {@link #tryLock} or {@link #async()}
      */
     Hold lock(String name, LockOption... options) throws InterruptedException;
 
@@ -75,7 +75,7 @@ public interface LockService extends AutoCloseable {
      * <p>An interrupt of this call ends the candidacy too, and so does {@link #close}, after which this call returns. The client then
      * interrupts the work. The next candidate leads when the work has ended, or else when the rest of the lease has passed.
      *
-     * <p>A candidate also waits for a cell that it has never reached.
+     * <p>A candidate keeps trying while the cell is unreachable, even if this client has never reached it.
      *
      * @param name the name of the election's lock
      * @throws E what the work has thrown while it led
@@ -136,8 +136,8 @@ public interface LockService extends AutoCloseable {
      * <p>To change an instance, register it again, and then close the old {@link Registration}. A new registration with the same id and
      * principal replaces the old one at once, even if another program makes it.
      *
-     * <p>If the old registration is still open when the new one ends, its client registers the old instance again. That also happens,
-     * within 10 s, if this call fails: the client then withdraws whatever the cell has stored for the call.
+     * <p>If the old registration is still open when the new one ends, its client registers the old instance again. If this call fails, the
+     * client removes whatever the cell has stored for it, and an old registration that is still open comes back within 10 s.
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
@@ -165,12 +165,12 @@ public interface LockService extends AutoCloseable {
     AsyncLockService async();
 
     /**
-     * Tells holders and leaders that their locks are lost, waits for them, and then ends all locks, registrations and watches. Later calls
-     * fail with the code {@code closed}.
+     * Closes the client. It tells holders and leaders that their locks are lost, waits for them to stop, and then ends all locks,
+     * registrations and watches. Later calls fail with the code {@code closed}.
      *
      * <p>The client waits up to its timeout for the program to close each {@link Hold}, and renews the lease meanwhile. It waits only a
      * second if the hold came from {@link #async()}, or if the thread that took it has ended. If a hold is still open then, nothing is
-     * released, and the lease runs out. The locks of the calling thread need no wait.
+     * released, and the lease runs out. The client does not wait for holds that the calling thread took.
      *
      * <p>This call blocks for up to 10 s. If it is made on an event loop, in a listener or in a leader's work, it starts the closing and
      * returns at once.

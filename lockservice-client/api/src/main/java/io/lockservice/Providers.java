@@ -10,8 +10,8 @@ final class Providers {
     private Providers() {}
 
     /**
-     * Returns the client on the class path, and prefers the shaded one. The unshaded client is then never started, so the application's
-     * libraries need not be compatible with it.
+     * Returns the client on the class path. If both the shaded and the unshaded client are there, returns the shaded one: it brings its own
+     * libraries, so it works with any versions that the application uses.
      */
     static Provider find() {
         return Stream.of(Provider.class.getClassLoader(), Thread.currentThread().getContextClassLoader())

@@ -20,8 +20,8 @@ public interface WriteOption {
     }
 
     /**
-     * Writes or deletes only while another program holds its lock. That program has sent you the lock's
-     * {@linkplain Hold#sequencer sequencer}.
+     * Writes or deletes only while the hold with this {@linkplain Hold#sequencer sequencer} lasts. Use it to write on behalf of another
+     * program, which holds the lock and has sent you the sequencer.
      */
     static WriteOption fencedBy(String sequencer) {
         return new Options.FencedBy(sequencer);

@@ -179,7 +179,7 @@ public final class ClientOptions {
      * How long the client waits for one replica before it also asks another, in milliseconds; default 3,000. A late answer of the first
      * replica still counts. The time to wait for a lock and to send a large body is added.
      *
-     * <p>If the replica answers no other call either, the client waits only 300 ms, or twice the recent response time.
+     * <p>If a replica has stopped answering all calls, the client asks another sooner: after 300 ms, or twice the recent response time.
      */
     public ClientOptions attemptTimeoutMs(long value) {
         attemptTimeoutMs = requirePositive(value, "attemptTimeoutMs");
@@ -259,8 +259,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Whether calls share one WebSocket connection to each replica, its channel, if the replica supports that; default true. If
-     * false, each waiting call needs its own HTTP connection.
+     * Whether all calls to a replica share one WebSocket connection, which is called a channel; default true. If false, or if the replica
+     * has no channels, each waiting call needs its own HTTP connection.
      */
     public ClientOptions channel(boolean value) {
         channel = value;

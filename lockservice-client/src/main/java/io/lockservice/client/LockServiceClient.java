@@ -59,20 +59,20 @@ import org.jspecify.annotations.Nullable;
  * attempts of a write carry the same {@code Idempotency-Key}, so that it is executed only once. If an operation fails,
  * {@link LockServiceException#outcomeUnknown()} tells whether it may have been executed.
  *
- * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe stops, the locks stay until the
- * leases end. The client's threads, and those that its callbacks start, are daemon threads. The JVM still waits up to 10 s for a
- * {@code close()} that has returned at once, and for a leader's {@code revoked}. If such calls keep following each other, they keep the JVM
- * running until you close the client.
+ * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe, such as an election, is being
+ * closed, the locks stay until the leases end. The client's threads, and those that its callbacks start, are daemon threads. Before it
+ * exits, the JVM still waits up to 10 s for each {@code close()} that continues in the background, and for a leader's {@code revoked}
+ * callback. An unbroken series of such calls keeps the JVM running until you close the client.
  */
 public final class LockServiceClient implements AutoCloseable {
-    /** How often to check whether the machine was suspended while no one is calling, in milliseconds. */
+    /** How often an idle client wakes up to check its leases, which may have run out while the machine was suspended. */
     private static final long SUSPEND_CHECK_INTERVAL_MS = 250;
 
     /** The most calls that can wait on one channel, even if the options allow more. */
     private static final int MAX_WAITS_PER_CHANNEL = 896;
 
     private static final int IDEMPOTENCY_PREFIX_BYTES = 12;
-    private static final int HOSTS_REFRESH_MS = 1_000;
+    private static final int HOSTS_FILE_REFRESH_MS = 1_000;
 
     /**
      * How long a task may block the client's event loop before Vert.x warns. It is generous, because the first call loads classes, which
@@ -98,7 +98,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final Map<Class<?>, Object> recipes = new ConcurrentHashMap<>();
     private volatile @Nullable Renewal credentialRenewal;
     private long epoch = -1;
-    private long nextLeaseCheckNanos;
+    private long nextLeaseCheckAtNanos;
     private final AtomicReference<@Nullable Promise<Void>> shutdownPromise = new AtomicReference<>();
     private boolean isSuspendCheckScheduled;
     private boolean closed;
@@ -184,7 +184,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Opens a session and keeps it alive. Its lease counts from before the first attempt was sent.
+     * Opens a session and keeps it alive. The client measures the first lease from just before it first sends the request.
      *
      * @return the open session. Fails with a {@link LockServiceException}, or an {@link IllegalStateException} if this client
      *     is closed
@@ -237,7 +237,7 @@ public final class LockServiceClient implements AutoCloseable {
         return new Pending<>(
                 done,
                 () -> loop.execute(() -> {
-                    // The attempts are already set when this task runs, because the loop runs its tasks in order.
+                    // The loop runs its tasks in order, so the task above has already stored the attempts.
                     Attempts attempts = begun.get();
                     if (attempts != null) {
                         attempts.cancel(new CancellationException("the call was cancelled"));
@@ -254,7 +254,7 @@ public final class LockServiceClient implements AutoCloseable {
         return begin(call.operation()).map(call::read);
     }
 
-    /** An idempotency key that no other operation of any client has, for retries that span several operations. */
+    /** Returns a new, globally unique idempotency key. Use it if you retry a write yourself, so that the cell can detect duplicates. */
     public String newIdempotencyKey() {
         return failover.nextKey();
     }
@@ -289,7 +289,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Returns the incarnations (ids of data directories) of the present and former members that this client has seen. Thread-safe.
+     * Returns the ids of the replicas' data directories (incarnations) that this client has seen, also those of former replicas. Callers
+     * use them to detect that the cell was replaced. Thread-safe.
      *
      * @hidden
      */
@@ -307,8 +308,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Returns the record of sequencers for which the cell has refused calls. A lock uses it to decide whether the program has noticed a
-     * loss.
+     * Returns the sequencers of the fenced calls that the cell has refused. After such a refusal the program has noticed that the lock is
+     * lost, so {@code HeldLock.close} does not throw.
      *
      * @hidden
      */
@@ -335,7 +336,10 @@ public final class LockServiceClient implements AutoCloseable {
         return List.copyOf(sessions);
     }
 
-    /** The instance of a recipe that belongs to this client, created by {@code factory} at the first call. Thread-safe. */
+    /**
+     * Returns this client's single instance of the class {@code type}, which {@code factory} creates at the first call. Recipes keep their
+     * state for each client here. Thread-safe.
+     */
     public <T> T recipe(Class<T> type, Function<LockServiceClient, T> factory) {
         return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
     }
@@ -381,7 +385,7 @@ public final class LockServiceClient implements AutoCloseable {
             return first.future();
         }
         closing.clientIsClosedBy(Thread.currentThread());
-        // Pass a method reference instead of the promise. Otherwise this class would fail to load under Vert.x 4,
+        // Passing the promise itself would need a type of Vert.x 5. Under Vert.x 4, this class would then fail to load
         // before it could report the wrong version.
         loop.execute(() -> closeInOrder().onComplete(newPromise::handle));
         return newPromise.future();
@@ -421,7 +425,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private Future<Void> closeSessions() {
-        // A session that is still being opened would otherwise stay in the cell until its lease ends.
+        // Wait for the sessions that are still being opened, and close them too. Otherwise they would stay in the cell
+        // until their leases end.
         return Future.join(List.copyOf(openingSessions)).transform(ignored -> {
             List.copyOf(sessions).forEach(Session::shutdown);
             return Future.join(List.copyOf(closingSessions)).mapEmpty();
@@ -468,7 +473,7 @@ public final class LockServiceClient implements AutoCloseable {
      * @return false if closing failed or took too long
      */
     public boolean awaitClosed(Future<Void> end) {
-        // The future may complete on the caller's context, which a wait would block.
+        // Never block a Vert.x thread or a callback: the shutdown may need that very thread to complete.
         boolean mayWait = Vertx.currentContext() == null && !Context.isOnVertxThread() && !UserCode.isCaller();
         return closing.await(end.toCompletionStage().toCompletableFuture(), mayWait);
     }
@@ -500,7 +505,7 @@ public final class LockServiceClient implements AutoCloseable {
 
     /** Makes sure that the sessions' leases are checked no later than when {@link Loop#elapsedNanos} reaches {@code nanos}. */
     void scheduleLeaseCheck(long nanos) {
-        nextLeaseCheckNanos = sessions.size() == 1 || nanos - nextLeaseCheckNanos < 0 ? nanos : nextLeaseCheckNanos;
+        nextLeaseCheckAtNanos = sessions.size() == 1 || nanos - nextLeaseCheckAtNanos < 0 ? nanos : nextLeaseCheckAtNanos;
     }
 
     /**
@@ -508,7 +513,7 @@ public final class LockServiceClient implements AutoCloseable {
      * happens.
      */
     private void checkLeases() {
-        if (sessions.isEmpty() || loop.elapsedNanos() - nextLeaseCheckNanos < 0) {
+        if (sessions.isEmpty() || loop.elapsedNanos() - nextLeaseCheckAtNanos < 0) {
             return;
         }
         long nextNanos = Long.MAX_VALUE;
@@ -518,7 +523,7 @@ public final class LockServiceClient implements AutoCloseable {
             long leftNanos = session.safeUntilNanos() - nowNanos;
             nextNanos = leftNanos > 0 ? Math.min(nextNanos, leftNanos) : nextNanos;
         }
-        nextLeaseCheckNanos = nowNanos + Math.min(nextNanos, Long.MAX_VALUE / 2);
+        nextLeaseCheckAtNanos = nowNanos + Math.min(nextNanos, Long.MAX_VALUE / 2);
     }
 
     private void scheduleSuspendCheck() {
@@ -566,11 +571,11 @@ public final class LockServiceClient implements AutoCloseable {
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(2)
                 .setUseDaemonThread(true)
-                // Resolving files on the class path would need a temporary directory.
+                // Turn off Vert.x's lookup of files on the class path, which needs a temporary directory.
                 .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
                 .setMaxEventLoopExecuteTime(BLOCKED_LOOP_WARNING_SECONDS)
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
                 .setAddressResolverOptions(
-                        new AddressResolverOptions().setCacheMaxTimeToLive(0).setHostsRefreshPeriod(HOSTS_REFRESH_MS)));
+                        new AddressResolverOptions().setCacheMaxTimeToLive(0).setHostsRefreshPeriod(HOSTS_FILE_REFRESH_MS)));
     }
 }

@@ -23,14 +23,14 @@ public interface Loop {
     long nanoTime();
 
     /**
-     * How long the machine was suspended in total while {@link #nanoTime()} stood still, in nanoseconds. Never decreases.
-     * Leases count this time, because the cell's clocks kept running. Thread-safe.
+     * How long the machine was suspended in total while {@link #nanoTime()} stood still, in nanoseconds. Never decreases. This time uses up
+     * a lease too, because the cell's clocks kept running. Thread-safe.
      */
     long sleptNanos();
 
     /**
-     * Nanoseconds on a clock that keeps running while the machine is suspended, like the cell's clocks. Only differences are
-     * meaningful. For times that the cell counts as well: deadlines, leases, how long it remembers outcomes. Thread-safe.
+     * Nanoseconds on a clock that keeps running while the machine is suspended, like the cell's clocks. Only differences are meaningful.
+     * Use it for periods that the cell measures too, such as deadlines, leases and the lifetime of an idempotency key. Thread-safe.
      */
     default long elapsedNanos() {
         return nanoTime() + sleptNanos();
@@ -43,7 +43,7 @@ public interface Loop {
     void execute(Runnable task);
 
     /**
-     * Same as {@link #execute}, for work that cannot complete without the loop.
+     * Same as {@link #execute}, but throws if the loop is closed, instead of running the task on the caller's thread.
      *
      * @throws RejectedExecutionException if the client's Vert.x was closed
      */
@@ -58,8 +58,8 @@ public interface Loop {
     Timer after(long delayMs, Runnable task);
 
     /**
-     * The {@code traceparent} header of the program's call that runs on the loop now, or null if it has none. Must be called on
-     * the loop.
+     * Returns the {@code traceparent} header of the call that the loop is working on, or null if that call has none. Must be called on the
+     * loop.
      */
     default @Nullable String traceparent() {
         return null;
@@ -89,8 +89,8 @@ public interface Loop {
             }));
         } catch (RejectedExecutionException e) {
             IllegalStateException closed = new IllegalStateException("this client is closed", e);
-            // The loop is closed, so run the work on this thread. Work on an object that has already ended completes at
-            // once. Any other work needs the loop, and fails.
+            // The loop is closed, so run the work on this thread. Work that completes at once, such as closing an ended
+            // session, still succeeds. Any other work fails.
             execute(() -> start(work)
                     .onComplete(
                             promise::tryComplete,
@@ -102,7 +102,8 @@ public interface Loop {
     }
 
     /**
-     * Runs {@code result} on the context of a caller, after the current task. Must be called on the loop.
+     * Delivers the result of a call: runs {@code result} on the caller's Vert.x context, after the loop's current task. Must be called on
+     * the loop.
      *
      * @hidden
      */
@@ -111,7 +112,8 @@ public interface Loop {
     }
 
     /**
-     * Same as {@link #execute}, for a task that processes a reply of the cell. No user code waits for the task to end.
+     * Same as {@link #execute}, for a task that processes a reply of the cell. The program's handlers for that reply may run before this
+     * method returns.
      *
      * @hidden
      */
@@ -133,8 +135,9 @@ public interface Loop {
     }
 
     /**
-     * Runs {@code task} outside the loop, on a thread where it never queues behind another task. Call every executor of the program from
-     * such a task, because {@code execute} may block, or run its task at once. Thread-safe, and works after the client is closed.
+     * Runs {@code task} outside the loop, on a thread where it never queues behind another task. Use it to submit work to an executor that
+     * the program supplied: such an executor may block, or run the work on the calling thread. Thread-safe, and works after the client is
+     * closed.
      *
      * @hidden
      */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     needed
  * @param isWrite whether a retry without the key could execute the operation twice
  * @param timing how long it may take
- * @param isKeyNew see {@link #firstWithItsKey}
+ * @param isKeyNew whether {@code key} has never been sent before; see {@link #firstWithItsKey}
  */
 public record Operation(
         HttpMethod method,
@@ -172,17 +172,17 @@ public record Operation(
     }
 
     /**
-     * Returns a copy whose {@link #idempotencyKey} is marked as never sent before. The cell may then forget the outcome as soon
-     * as the client has it, as for keys that the client creates. So send the key again only if this operation gets no answer,
-     * or {@code 202 Accepted}.
+     * Returns a copy that declares that its {@link #idempotencyKey} has never been sent before. The cell may then forget the outcome as
+     * soon as the client has received it, as it does for keys that the client creates. After that, the cell cannot detect a duplicate. So
+     * reuse the key only if this operation gets no answer, or {@code 202 Accepted}.
      */
     public Operation firstWithItsKey() {
         return new Operation(method, path, headers, body, key, isWrite, timing, true);
     }
 
     /**
-     * Adds {@code waitMs} to the timeouts. Use the same value as in the request, which lets the cell wait that long before it
-     * answers.
+     * Returns a copy for a long poll, whose timeouts are longer by {@code waitMs}. Pass the time for which the request lets the cell wait
+     * before it answers.
      */
     public Operation waiting(long waitMs) {
         return new Operation(method, path, headers, body, key, isWrite, timing.waiting(waitMs), isKeyNew);

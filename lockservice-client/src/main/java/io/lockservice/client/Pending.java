@@ -16,10 +16,13 @@ public final class Pending<T> {
     private final Future<T> future;
     private final Runnable cancel;
 
-    /** Runs instead of {@link #cancel} if the program will never see the result. */
+    /**
+     * Cancels the call when its caller stops waiting. Unlike {@link #cancel}, it also passes a late result to the action of
+     * {@link #undoneBy}.
+     */
     private final Runnable abandon;
 
-    /** Creates a call that {@code cancel} cancels. {@code cancel} may run on any thread and at any time. */
+    /** Wraps the future of a call, and the action that cancels the call. That action may run on any thread and at any time. */
     public Pending(Future<T> future, Runnable cancel) {
         this(future, cancel, cancel);
     }

@@ -29,11 +29,10 @@ import org.jspecify.annotations.Nullable;
  * A lease on everything that a program holds in a cell (Burrows, section 2.8). The client renews it until the session is
  * closed.
  *
- * <p>The lease counts from when the answered keep-alive was <em>sent</em>, by this process's monotonic clock, less the possible
- * clock drift. So it always ends here before it ends in the cell. {@link #state()}, {@link #isSafe()} and
- * {@link #remainingMs()} read the clock when they are called, from any thread. After a pause of the process they are correct at
- * once, even before any listener is called. Time during which the machine was suspended counts, even if the monotonic clock
- * stood still.
+ * <p>The client measures the lease on its monotonic clock, from when it <em>sent</em> the last successful keep-alive, and subtracts the
+ * possible clock drift. So the lease always ends in the client before it ends in the cell. {@link #state()}, {@link #isSafe()} and
+ * {@link #remainingMs()} read the clock when they are called, from any thread. After a pause of the process they are correct at once, even
+ * before any listener is called. Time during which the machine was suspended uses up the lease, even if the monotonic clock stood still.
  *
  * <p>While the session is in jeopardy, calls in it wait. They continue when the session is safe again, and fail if it ends or
  * their deadline passes.
@@ -71,13 +70,13 @@ public final class Session {
     private @Nullable Throwable lastKeepAliveFailure;
 
     private Loop.@Nullable Timer stateTimer;
-    private long stateTimerNanos;
+    private long stateTimerFiresAtNanos;
     private volatile @Nullable Long lingersUntilNanos;
     private volatile boolean isClosedByProgram;
     private final Set<SessionListener> listenersOfProgram = ConcurrentHashMap.newKeySet();
 
-    /** When {@link #isSafe} returned false, by {@link Loop#nanoTime}; null if its latest answer was true. */
-    private volatile @Nullable Long reportedUnsafeNanos;
+    /** The {@link Loop#nanoTime} at which {@link #isSafe} last returned false; null if it never has, or has returned true since. */
+    private volatile @Nullable Long reportedUnsafeAtNanos;
 
     /** The work that {@link #keepLocksUntil} has registered. While any of it runs, closing the session does not release the locks. */
     private final List<Future<?>> workUnderLocks = new ArrayList<>(0);
@@ -108,8 +107,8 @@ public final class Session {
     /** Starts renewing the lease. Called before any other call in the session. */
     void begin() {
         if (cacheLimits != null) {
-            // Track the session's writes from the start. The cache is created only at its first use, but must know all
-            // earlier writes.
+            // Track the session's writes from the start, although the cache is created only at its first use. The cache
+            // must not store a node while an earlier write to it is still in flight.
             guardWrites(recipe(OwnWrites.class, ignored -> new OwnWrites(cell)));
         }
         keepAlives.start();
@@ -172,18 +171,18 @@ public final class Session {
     /** Whether the session's locks are certainly held at this moment. */
     public boolean isSafe() {
         boolean isSafe = state() == State.SAFE;
-        reportedUnsafeNanos = isSafe ? null : loop.nanoTime();
+        reportedUnsafeAtNanos = isSafe ? null : loop.nanoTime();
         return isSafe;
     }
 
     /**
-     * Whether the program would know if the session had lost its locks. That is so if the program has closed the session, has a listener on
-     * it, or has got false from {@link #isSafe} at or after {@code sinceNanos}.
+     * Whether a loss of the session's locks counts as noticed by the program, so that {@code HeldLock.close} does not throw. True if the
+     * program has closed the session, has a listener on it, or has got false from {@link #isSafe} at or after {@code sinceNanos}.
      *
      * @hidden
      */
     public boolean isLossKnown(long sinceNanos) {
-        Long toldNanos = reportedUnsafeNanos;
+        Long toldNanos = reportedUnsafeAtNanos;
         return isClosedByProgram || !listenersOfProgram.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
     }
 
@@ -204,7 +203,8 @@ public final class Session {
     }
 
     /**
-     * Same as {@link #addListener}, for the client's internal listeners. Such a listener does not count as the program noticing a loss.
+     * Same as {@link #addListener}, for the client's internal listeners. They do not tell the program of a lost lock, so
+     * {@code HeldLock.close} still throws for a loss that the program has not noticed.
      *
      * @hidden
      */
@@ -220,8 +220,8 @@ public final class Session {
 
     /** Removes a listener. */
     public void removeListener(SessionListener listener) {
-        // If the session is not safe, the listener has already warned the program. Keep it in this set then, so that
-        // isLossKnown stays true.
+        // HeldLock.close throws only for a loss that the program has not noticed. If the session is not safe, the
+        // program has noticed through this listener, so keep the listener on record for isLossKnown.
         if (state() == State.SAFE) {
             listenersOfProgram.remove(listener);
         }
@@ -329,8 +329,8 @@ public final class Session {
     }
 
     /**
-     * Makes a later close leave the session to expire instead of releasing its locks, because work that does not stop may still use them.
-     * Thread-safe.
+     * Keeps the session's locks until its lease runs out, even if the session is closed. Use it if work under those locks cannot be
+     * stopped. Thread-safe.
      *
      * @hidden
      */
@@ -395,7 +395,10 @@ public final class Session {
         return isRenewed;
     }
 
-    /** The instance of a recipe that belongs to this session, created by {@code factory} at the first call. Thread-safe. */
+    /**
+     * Returns this session's single instance of the class {@code type}, which {@code factory} creates at the first call. Recipes keep their
+     * state for each session here. Thread-safe.
+     */
     public <T> T recipe(Class<T> type, Function<Session, T> factory) {
         return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
     }
@@ -483,15 +486,16 @@ public final class Session {
         long nowNanos = loop.nanoTime();
         long nanos = lease.nextChangeNanos(nowNanos, loop.sleptNanos());
         if (stateTimer != null) {
-            if (endReason == null && stateTimerNanos - nowNanos <= nanos) {
-                // Keep a timer that fires too early. That costs less than setting a new one after each keep-alive.
+            if (endReason == null && stateTimerFiresAtNanos - nowNanos <= nanos) {
+                // The existing timer fires early enough, and then sets the next one. Keeping it costs less than
+                // replacing it after each keep-alive.
                 return;
             }
             stateTimer.cancel();
             stateTimer = null;
         }
         if (endReason == null) {
-            stateTimerNanos = nowNanos + nanos;
+            stateTimerFiresAtNanos = nowNanos + nanos;
             stateTimer = loop.after(Loop.ceilMs(nanos), this::onStateTimer);
         }
     }

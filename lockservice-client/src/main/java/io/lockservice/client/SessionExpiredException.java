@@ -30,8 +30,8 @@ public final class SessionExpiredException extends LockServiceException {
     }
 
     /**
-     * Returns a copy for a write that was executed before the session ended. The copy adds {@code more} to the detail, and reports an
-     * unknown outcome.
+     * Returns a copy of this exception for a write that was executed before the session ended. The copy adds {@code more} to the detail.
+     * Its {@link #outcomeUnknown()} is true, because false would promise that nothing was executed.
      *
      * @hidden
      */

@@ -77,8 +77,8 @@ public record SessionOptions(
     }
 
     /**
-     * The default options for a session that the user has not named. The client name is {@code text}, or its last 128
-     * characters if it is longer.
+     * Returns the default options, with {@code text} as the client name. Unlike {@link #named}, it accepts a text of any length, and keeps
+     * the last 128 characters.
      */
     public static SessionOptions describedBy(String text) {
         int chars = text.codePointCount(0, text.length());

@@ -1,7 +1,8 @@
 /**
  * The command line tool {@code lockctl}. Needs picocli, which the runnable jar contains.
  *
- * <p>Commands are in the packages below, by topic. Here are only the program itself and its list of commands.
+ * <p>Commands are in the packages below, by topic. This package has the entry point, the handling of arguments and signals, the list of
+ * commands, and the command for shell completion.
  */
 @NullMarked
 package io.lockservice.client.cli;

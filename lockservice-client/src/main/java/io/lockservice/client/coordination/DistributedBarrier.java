@@ -113,8 +113,8 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Makes the barrier's {@link SharedEphemeralFile} permanent by writing content to it. The node is not replaced, because a new node
-     * would let the waiters pass. Returns false if the node has changed or is gone.
+     * Makes a barrier that {@link #setFor} has closed outlast its sessions. Writing content to its {@link SharedEphemeralFile} makes that
+     * file permanent; deleting and recreating it would let the waiters pass. Returns false if the node has changed or is gone.
      */
     private Future<Boolean> makePermanent() {
         return client.call(NodeApi.getNode(name, true))

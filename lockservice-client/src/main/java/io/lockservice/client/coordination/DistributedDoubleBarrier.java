@@ -89,8 +89,8 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Cleans up after this member has given up its wait: ends the round once all members have left or died. Otherwise this session could
-     * keep holding the lock of the round's file.
+     * Cleans up after a cancelled or failed wait: ends the round once all members have left or died. This session may hold a lock on the
+     * file {@code name/round}, which would otherwise keep that file from being deleted.
      */
     private Future<Void> endAbandonedRound() {
         return session.client()
@@ -100,8 +100,8 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Ends the round if all members have left. If some remain and this session holds the lock of the round's file, waits for them in the
-     * background. They may die instead of leaving, and then nobody else would end the round.
+     * Ends the round if all members have left. If some remain and this session's lock keeps the file {@code name/round} alive, watches them
+     * in the background and ends the round later. Members that die cannot end it themselves.
      */
     private Future<Boolean> endRoundOrWatchIt(BarrierNodes.State state) {
         BarrierNodes.Round round = state.round();
@@ -182,8 +182,8 @@ public final class DistributedDoubleBarrier {
         }
 
         /**
-         * Locks the round's file, and lets this member proceed once all members have done so. Otherwise the file could be deleted with the
-         * sessions of the faster members, before the others have seen it.
+         * Takes a shared lock on the file {@code name/round}, and lets this member proceed once all members have one. The file exists only
+         * while it is locked. If a fast member went ahead and closed its session, the file could vanish before the others have read it.
          */
         private Future<Boolean> confirmRound(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
             if (!round.isPermanent() && lockedRoundInstance != round.instance()) {

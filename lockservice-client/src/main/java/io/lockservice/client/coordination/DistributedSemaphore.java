@@ -122,7 +122,7 @@ public final class DistributedSemaphore {
         try {
             SemaphoreNodes real =
                     new SemaphoreNodes(Name.parse(name(), session.cell()).path(), permits());
-            // The longest name in the directory must be valid, too.
+            // Ticket nodes have the longest names in the semaphore's directory, so check that such a name is valid.
             Name.parse(real.newTicket(session.client()), session.cell());
             return real;
         } catch (ProblemException e) {

@@ -46,7 +46,7 @@ public final class MemberWatch implements AutoCloseable {
     private final Set<String> idsToCheck = new LinkedHashSet<>();
     private final Supplier<Future<Void>> clientCloseHook = this::shutdown;
     private final long pollMs;
-    private long lastListingNanos;
+    private long lastListedAtNanos;
     private boolean needsFullList;
     private boolean closed;
     private int failures;
@@ -94,7 +94,7 @@ public final class MemberWatch implements AutoCloseable {
         changes.next(isBehind ? 0 : pollMs)
                 .compose(batch -> {
                     needsFullList |= !batch.complete()
-                            || loop.elapsedNanos() - lastListingNanos
+                            || loop.elapsedNanos() - lastListedAtNanos
                                     >= TimeUnit.MILLISECONDS.toNanos(POLLS_BETWEEN_LISTS * pollMs);
                     batch.names().forEach(name -> idsToCheck.add(name.substring(name.lastIndexOf('/') + 1)));
                     return listIfNeeded();
@@ -139,14 +139,14 @@ public final class MemberWatch implements AutoCloseable {
                         }
                     });
                     needsFullList = false;
-                    lastListingNanos = loop.elapsedNanos();
+                    lastListedAtNanos = loop.elapsedNanos();
                 })
                 .mapEmpty();
     }
 
     private static boolean isAlreadyReported(NodeApi.@Nullable Node before, Stat current) {
         return before != null
-                && isSame(before.stat(), current)
+                && isSameMembership(before.stat(), current)
                 && before.stat().contentGeneration() == current.contentGeneration();
     }
 
@@ -154,13 +154,13 @@ public final class MemberWatch implements AutoCloseable {
      * Whether both stats describe the same membership. The owner is compared too, because a recreated cell reuses instance numbers, but
      * never session ids.
      */
-    private static boolean isSame(Stat before, Stat current) {
+    private static boolean isSameMembership(Stat before, Stat current) {
         return before.instance() == current.instance() && Objects.equals(before.owner(), current.owner());
     }
 
     /**
-     * Compares the pending members one after the other. After a failure the rest stay pending for the next poll. Uses a single
-     * promise, since a chain of nested futures would overflow the stack in a large group.
+     * Reads the members in {@link #idsToCheck} one after the other, and reports their changes. After a failure, the rest stay there for the
+     * next poll. All steps share one promise, because nested futures would overflow the stack in a large group.
      */
     private void checkNextMember(Promise<Void> compared) {
         if (closed || idsToCheck.isEmpty()) {
@@ -182,8 +182,8 @@ public final class MemberWatch implements AutoCloseable {
 
     private void reportMemberChange(String id, NodeApi.@Nullable Node current) {
         NodeApi.Node before = reportedMembers.get(id);
-        boolean isSame = before != null && current != null && isSame(before.stat(), current.stat());
-        if (before != null && !isSame) {
+        boolean isSameMembership = before != null && current != null && isSameMembership(before.stat(), current.stat());
+        if (before != null && !isSameMembership) {
             reportedMembers.remove(id);
             notifyListener(() -> listener.left(GroupMembership.memberOf(before)));
         }
@@ -191,7 +191,7 @@ public final class MemberWatch implements AutoCloseable {
             return;
         }
         reportedMembers.put(id, current);
-        if (!isSame) {
+        if (!isSameMembership) {
             notifyListener(() -> listener.joined(GroupMembership.memberOf(current)));
         } else if (!isAlreadyReported(before, current.stat())) {
             notifyListener(() -> listener.changed(GroupMembership.memberOf(current)));

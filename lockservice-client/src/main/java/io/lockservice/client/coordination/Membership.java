@@ -28,7 +28,7 @@ public final class Membership {
     private final Session session;
     private final String name;
     private final long instance;
-    private final SessionListener watcher = new Watcher();
+    private final SessionListener sessionWatcher = new SessionWatcher();
     private final Loss loss;
     private volatile boolean ended;
     private @Nullable Future<Void> leaveResult;
@@ -41,7 +41,7 @@ public final class Membership {
     }
 
     Membership startWatchingSession() {
-        session.addOwnListener(watcher);
+        session.addOwnListener(sessionWatcher);
         return this;
     }
 
@@ -117,8 +117,8 @@ public final class Membership {
         ended = true;
         return session.client().loop().call(() -> {
             if (leaveResult == null) {
-                session.removeListener(watcher);
-                // The guard protects a later member with the same id.
+                session.removeListener(sessionWatcher);
+                // Delete only this instance of the file: a later member with the same id may have created it again.
                 Transaction deletion =
                         Transaction.when(Guard.instance(name, instance)).then(Step.delete(name));
                 leaveResult = session.client()
@@ -149,11 +149,11 @@ public final class Membership {
         }
         ended = true;
         loss.happened(reason);
-        session.removeListener(watcher);
+        session.removeListener(sessionWatcher);
         loss.tellAll();
     }
 
-    private final class Watcher implements SessionListener {
+    private final class SessionWatcher implements SessionListener {
         @Override
         public void expired(Session over, SessionExpiredException reason) {
             markLost(reason);

@@ -26,7 +26,7 @@ public final class Pass {
         return round;
     }
 
-    /** Whether the other members certainly still wait for this program. Judged by this program's clock, without a request. */
+    /** Whether this program is certainly still a member of the round. Judged by this program's clock, without a request. */
     public boolean isIn() {
         return memberLock.isHeld();
     }

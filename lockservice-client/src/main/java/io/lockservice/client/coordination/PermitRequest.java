@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * first in the queue, takes the next permit that becomes free, and lets the next request proceed.
  */
 public final class PermitRequest extends PendingLock {
-    /** After the wait time is over, how long the cell has to report the holders. */
+    /** How long a request that has timed out waits for the list of holders, which its exception includes. */
     private static final long ANSWER_GRACE_MS = 500;
 
     /**
@@ -46,14 +46,14 @@ public final class PermitRequest extends PendingLock {
     private final Promise<Void> cleanedUp = Promise.promise();
 
     /**
-     * This request's lock requests, which are cancelled or released when it ends. A permit is removed from the list when the caller gets
-     * it.
+     * The locks requested so far, for a place in the queue or for a permit. They are cancelled or released when this request ends. The
+     * permit that the caller gets is removed from the list first.
      */
     private final List<LockRequest> lockRequests = new ArrayList<>();
 
     private @Nullable SemaphoreUse semaphoreUse;
     private @Nullable Waiting<Void> freeSlotWait;
-    private Loop.@Nullable Timer deadline;
+    private Loop.@Nullable Timer waitTimer;
     private @Nullable Long behindWaitersSinceNanos;
     private boolean isOver;
 
@@ -77,13 +77,13 @@ public final class PermitRequest extends PendingLock {
         });
     }
 
-    /** Starts the request and returns it. {@code nodes} throws if the semaphore's name is not valid in this cell. */
+    /** Starts the request and returns it. The request fails if {@code nodes} throws, as it does for an invalid semaphore name. */
     PermitRequest start(Supplier<SemaphoreNodes> nodes) {
         begin(() -> {
             semaphoreUse = SemaphoreUse.enter(session, nodes.get());
             Duration wait = options.waitTime();
             if (wait != null && !hasZeroWait()) {
-                deadline = loop.after(wait.toMillis(), this::onWaitTimeout);
+                waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
             }
             PermitRounds.add(this);
         });
@@ -105,8 +105,8 @@ public final class PermitRequest extends PendingLock {
     }
 
     /**
-     * Tries to take the permit whose lock is the node {@code slot}. The result is true if the request has ended, and false if another
-     * request was faster.
+     * Tries to take a permit by locking the node {@code slot}. The result is false if the slot is not available, so that the caller should
+     * try another. It is true if this request got the permit, or has ended anyway.
      */
     Future<Boolean> tryTakeSlot(String slot) {
         if (isOver || !semaphoreUse().claim(slot)) {
@@ -170,7 +170,7 @@ public final class PermitRequest extends PendingLock {
     private void awaitSlot() {
         if (!isOver) {
             Waiting<Void> waiting = Waiting.in(
-                    session, semaphoreUse().nodes().slots(), "the wait for a permit of " + name, new FreeSlot());
+                    session, semaphoreUse().nodes().slots(), "the wait for a permit of " + name, new FreeSlotCondition());
             freeSlotWait = waiting;
             waiting.future().onFailure(this::fail);
         }
@@ -213,7 +213,8 @@ public final class PermitRequest extends PendingLock {
     }
 
     /**
-     * Completes this request with the permit. The permit stays counted in the session's {@link SemaphoreUse} until it is released or lost.
+     * Completes this request with the permit. When the permit is released or lost, its slot becomes available to the session's other
+     * requests.
      */
     private void deliverPermit(HeldLock permit) {
         SemaphoreUse currentUse = semaphoreUse();
@@ -243,8 +244,8 @@ public final class PermitRequest extends PendingLock {
     private Future<Void> endAndReleaseLocks() {
         isOver = true;
         semaphoreUse().queued().remove(this);
-        if (deadline != null) {
-            deadline.cancel();
+        if (waitTimer != null) {
+            waitTimer.cancel();
         }
         if (freeSlotWait != null) {
             freeSlotWait.cancel();
@@ -256,7 +257,7 @@ public final class PermitRequest extends PendingLock {
     }
 
     /** The condition that a permit is free and could be taken. The request waits for it while it is first in the queue. */
-    private final class FreeSlot implements Waiting.Condition<Void> {
+    private final class FreeSlotCondition implements Waiting.Condition<Void> {
         private boolean areAllPermitsHeld;
 
         @Override
@@ -266,22 +267,23 @@ public final class PermitRequest extends PendingLock {
                 List<String> free = nodes.free(taken, List.of(semaphoreUse()));
                 areAllPermitsHeld =
                         free.isEmpty() && SemaphoreNodes.holders(taken).size() == taken.size();
-                return takeOneOf(free.iterator());
+                return tryTakeAnySlot(free.iterator());
             });
         }
 
         /**
-         * Returns a long poll interval if all permits are held, because an event reports each release. Otherwise returns a short one: no
-         * event reports that a lock-delay has ended, or that this session has noticed the loss of a permit.
+         * Returns how long to wait before looking for a free permit again. The interval is long if all permits are held, because a release
+         * sends an event. Otherwise it is short, because a permit can become available without an event: when its lock-delay ends, or when
+         * this session notices that it has lost the permit.
          */
         @Override
         public long pollMs() {
             return areAllPermitsHeld ? POLL_MS : SHORT_POLL_MS;
         }
 
-        private Future<Boolean> takeOneOf(Iterator<String> free) {
+        private Future<Boolean> tryTakeAnySlot(Iterator<String> free) {
             return free.hasNext()
-                    ? tryTakeSlot(free.next()).compose(over -> over ? Future.succeededFuture(true) : takeOneOf(free))
+                    ? tryTakeSlot(free.next()).compose(over -> over ? Future.succeededFuture(true) : tryTakeAnySlot(free))
                     : Future.succeededFuture(false);
         }
     }

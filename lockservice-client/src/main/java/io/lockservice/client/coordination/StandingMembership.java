@@ -145,7 +145,10 @@ public final class StandingMembership implements AutoCloseable {
         }
     }
 
-    /** Retries after a pause. If the last session has expired here but not yet in the cell, its member still blocks the id. */
+    /**
+     * Tries to join again after a pause. A join can fail for a while after a loss, because the old member keeps the id until its session
+     * has expired in the cell too.
+     */
     private void retryLater(Throwable failure) {
         failures++;
         client.retries().report(LOG, id + " has not joined " + group.directory() + " yet", failure, failures);

@@ -32,10 +32,10 @@ public final class Waiting<T> {
     private final Condition<T> condition;
     private final Promise<T> promise = Promise.promise();
     private final Promise<Void> cleanedUp = Promise.promise();
-    private final SessionListener sessionEndListener = new SessionEnd();
+    private final SessionListener sessionEndListener = new SessionEndListener();
     private final Supplier<Future<Void>> clientCloseHook = this::cancel;
     private Future<T> future = promise.future();
-    private boolean isChecking;
+    private boolean isCheckingCondition;
     private int failures;
 
     /** What to wait for. All methods are called on the client's event loop. */
@@ -54,8 +54,8 @@ public final class Waiting<T> {
         }
 
         /**
-         * Called if the wait ends without a result. Undoes what the checks have done, including one that finished too late.
-         * Never called during a check.
+         * Undoes the side effects of {@link #isMet}, such as acquired locks, if the wait fails or is cancelled. If a check is running then,
+         * this method is called after that check has finished.
          */
         default Future<Void> undo() {
             return Future.succeededFuture();
@@ -141,11 +141,11 @@ public final class Waiting<T> {
         if (promise.future().isComplete()) {
             return;
         }
-        isChecking = true;
+        isCheckingCondition = true;
         condition
                 .isMet()
                 .onComplete((found, failure) -> loop.execute(() -> {
-                    isChecking = false;
+                    isCheckingCondition = false;
                     if (promise.future().isComplete()) {
                         undo();
                     } else if (failure == null && found) {
@@ -192,7 +192,7 @@ public final class Waiting<T> {
         }
         removeHooks();
         promise.tryFail(cause);
-        if (!isChecking) {
+        if (!isCheckingCondition) {
             undo();
         }
     }
@@ -213,7 +213,7 @@ public final class Waiting<T> {
         }
     }
 
-    private final class SessionEnd implements SessionListener {
+    private final class SessionEndListener implements SessionListener {
         @Override
         public void expired(Session over, SessionExpiredException reason) {
             fail(reason);

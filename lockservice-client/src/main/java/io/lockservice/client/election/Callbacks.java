@@ -18,15 +18,15 @@ final class Callbacks {
     private static final long MAX_EXIT_CHECK_MS = 1_000;
 
     private final Candidate candidate;
-    private final Predicate<Leadership> withoutThread;
+    private final Predicate<Leadership> handleOnLoop;
     private final ExecutorService thread;
     private final Loop loop;
     private volatile @Nullable Thread caller;
 
-    /** {@code withoutThread} is offered each leadership first, on the loop. If it returns true, the candidate is not called. */
-    Callbacks(Candidate candidate, Predicate<Leadership> withoutThread, ExecutorService thread, Loop loop) {
+    /** {@code handleOnLoop} is offered each leadership first, on the loop. If it returns true, the candidate is not called. */
+    Callbacks(Candidate candidate, Predicate<Leadership> handleOnLoop, ExecutorService thread, Loop loop) {
         this.candidate = candidate;
-        this.withoutThread = withoutThread;
+        this.handleOnLoop = handleOnLoop;
         this.thread = thread;
         this.loop = loop;
     }
@@ -56,7 +56,7 @@ final class Callbacks {
 
         /** Starts the call of {@link Candidate#elected}. */
         void begin() {
-            if (withoutThread.test(leadership)) {
+            if (handleOnLoop.test(leadership)) {
                 return;
             }
             usesThread = true;

@@ -131,21 +131,21 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Creates an election and starts its candidacy. {@code withoutThread} gets each new leadership first, on the loop. If it returns true,
-     * {@code candidate} is not called for that leadership.
+     * Creates an election and starts its candidacy. {@code handleOnLoop} may handle a new leadership directly on the event loop, which
+     * saves a thread. If it returns true, {@code candidate} is not called for that leadership.
      */
     static LeaderElection createAndStart(
             LockServiceClient client,
             @Nullable Session session,
             String name,
             Candidate candidate,
-            Predicate<Leadership> withoutThread,
+            Predicate<Leadership> handleOnLoop,
             ElectionOptions options) {
         Checked.nodeName("an election", name);
         client.checkOpen();
         ExecutorService thread = client.loop().newThread("election " + name);
         LeaderElection election = new LeaderElection(
-                client, session, name, options, new Callbacks(candidate, withoutThread, thread, client.loop()));
+                client, session, name, options, new Callbacks(candidate, handleOnLoop, thread, client.loop()));
         election.begin();
         return election;
     }
@@ -207,14 +207,15 @@ public final class LeaderElection implements AutoCloseable {
         state = State.CLOSED;
         LeadershipRunner last = runner;
         Future<Void> stopped = stopLeading();
-        // Closing a session removes its queue entry as well.
+        // Cancel the lock request only in a session of the program. The election's own session is about to be closed,
+        // which removes the request from the queue anyway.
         Future<Void> leftQueue =
                 request == null || sessions.ownsSession() ? Future.succeededFuture() : request.cancel();
         Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
         Future.join(stopped, leftQueue, sessionClosed).<Void>mapEmpty().onComplete(result -> {
             callbacks.shutdown();
-            // Remove the closer only now. Otherwise a closing client could release the lock before the leader has
-            // stopped.
+            // Remove the close hook only now: it makes a closing client wait for the leader to stop before the lock is
+            // released.
             client.removeCloser(clientCloseHook);
             finished.handle(result);
         });
@@ -254,7 +255,7 @@ public final class LeaderElection implements AutoCloseable {
             if (failure != null) {
                 campaignAfterPause("no session for the election of " + name, failure);
             } else if (session.remainingMs() <= options.effectiveStopMarginMs(session.leaseMs())) {
-                // A leader elected now would have to stop at once.
+                // The lease is within the stop margin of its end, so a leader elected now would have to stop at once.
                 state = State.AWAITING_RENEWAL;
             } else {
                 requestLock(session);
@@ -323,8 +324,8 @@ public final class LeaderElection implements AutoCloseable {
             return lock.release();
         }
         Future<Void> sessionClosed = lock.session().shutdown();
-        // Mark the lock as released, or the client's observers would count it as lost. A closed session sends no
-        // request.
+        // Mark the lock as released, or the client's observers would count it as lost. This sends no request, because
+        // the session is already closed.
         lock.release();
         return sessionClosed;
     }
@@ -359,8 +360,8 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Logs a failure and campaigns again after a pause, which grows with each failure.
      *
-     * <p>The pause does not grow in two cases. If the cell is unreachable, the attempt has already taken a whole operation timeout. If the
-     * bearer token has expired, a new one may come at any moment.
+     * <p>The pause stays short if the cell did not answer, because that attempt has already taken a whole operation timeout. It also stays
+     * short if the cell has accepted this client before but now refuses its credentials, because they may be renewed at any moment.
      */
     private void campaignAfterPause(String why, @Nullable Throwable failure) {
         if (state == State.CLOSED) {

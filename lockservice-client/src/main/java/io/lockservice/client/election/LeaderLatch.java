@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * A {@link LeaderElection} for programs that ask whether they lead, or wait until they do, instead of being called. It is a
  * candidate from its start until it is closed. When a leadership ends, it becomes a candidate again, at the end of the queue.
  *
- * <p>Each answer is about one {@link Leadership}, and depends only on its lock, the session's lease and the clock. An object
- * that {@link #whenLeader()} returned never leads again after its leadership has ended, even if this latch does. Thread-safe.
+ * <p>The latch decides locally whether it leads, from its lock, the session's lease and the clock. Each time it wins, it creates a new
+ * {@link Leadership}. One that has ended stays ended, even if the latch wins again. Thread-safe.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class LeaderLatch implements AutoCloseable {
@@ -166,7 +166,7 @@ public final class LeaderLatch implements AutoCloseable {
         throw closedException();
     }
 
-    /** The current leadership, or the next one. {@code promise} completes with it. */
+    /** Completes {@code promise} with the current leadership, or with the next one if this program does not lead now. */
     private Future<Leadership> currentOrNextLeadership(Promise<Leadership> promise) {
         return loop.call(() -> {
             Optional<Leadership> current = leadership();
@@ -280,8 +280,8 @@ public final class LeaderLatch implements AutoCloseable {
     /**
      * If the latch has no listeners, {@linkplain #publishLeadership publishes} the leadership at once and returns true.
      *
-     * <p>Otherwise returns false, and the listeners' thread publishes it just before it calls {@link LatchListener#isLeader}. So each
-     * leadership that the program has seen is followed by {@link LatchListener#notLeader}.
+     * <p>Otherwise returns false, and the listeners' thread publishes it just before it calls {@link LatchListener#isLeader}. If it were
+     * published earlier, the program could see a leadership for which {@link LatchListener#notLeader} is never called.
      */
     private boolean publishIfNoListeners(Leadership newLeadership) {
         boolean hasNone = listeners.copy().isEmpty();

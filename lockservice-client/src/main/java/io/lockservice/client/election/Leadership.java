@@ -5,21 +5,21 @@ import io.lockservice.client.lock.HeldLock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One period during which a program leads. It depends only on its lock, the session's lease and the clock. Once it has ended,
- * it never begins again. Thread-safe.
+ * One period during which a program leads. Whether it still lasts is decided locally, from its lock, the session's lease and the clock.
+ * Once it has ended, it never begins again. Thread-safe.
  */
 public final class Leadership {
     private final HeldLock lock;
     private final Session session;
     private final long stopMarginNanos;
-    private long endNanos;
+    private long endsAtNanos;
     private boolean hasEnded;
 
     Leadership(HeldLock lock, long stopMarginNanos) {
         this.lock = lock;
         this.session = lock.session();
         this.stopMarginNanos = stopMarginNanos;
-        this.endNanos = leaseEndNanos();
+        this.endsAtNanos = stopDeadlineNanos();
     }
 
     /**
@@ -42,7 +42,7 @@ public final class Leadership {
 
     /** Whether this program leads at this moment, by its own clock. Correct even right after a pause of the process. */
     public synchronized boolean isLeader() {
-        if (!hasEnded && elapsedNanos() - endNanos >= 0) {
+        if (!hasEnded && elapsedNanos() - endsAtNanos >= 0) {
             hasEnded = true;
         }
         return !hasEnded && lock.isHeld();
@@ -54,13 +54,13 @@ public final class Leadership {
     }
 
     synchronized long remainingNanos() {
-        return isLeader() ? endNanos - elapsedNanos() : 0;
+        return isLeader() ? endsAtNanos - elapsedNanos() : 0;
     }
 
     /** Extends the leadership after its session was renewed. Has no effect on a leadership that has ended. */
     synchronized void onSessionRenewed() {
         if (isLeader()) {
-            endNanos = leaseEndNanos();
+            endsAtNanos = stopDeadlineNanos();
         }
     }
 
@@ -69,7 +69,7 @@ public final class Leadership {
     }
 
     /**
-     * Makes a later close of the election let the lease run out instead of releasing the lock. For a leader whose work does not stop.
+     * Keeps the lock until the lease runs out, even if the election is closed. Use it if the leader's work cannot be stopped.
      *
      * @hidden
      */
@@ -86,7 +86,7 @@ public final class Leadership {
         return "leadership of " + name() + " with token " + token();
     }
 
-    private long leaseEndNanos() {
+    private long stopDeadlineNanos() {
         return elapsedNanos() + session.remainingNanos() - stopMarginNanos;
     }
 

@@ -42,12 +42,12 @@ public final class FencingPolicy {
 
     private final TokenGuard guard;
     private final Locks locks;
-    private final @Nullable LockServiceClient cell;
+    private final @Nullable LockServiceClient confirmingClient;
 
-    private FencingPolicy(TokenGuard guard, Locks locks, @Nullable LockServiceClient cell) {
+    private FencingPolicy(TokenGuard guard, Locks locks, @Nullable LockServiceClient confirmingClient) {
         this.guard = guard;
         this.locks = locks;
-        this.cell = cell;
+        this.confirmingClient = confirmingClient;
     }
 
     /** Maps requests to the locks they need. */
@@ -121,10 +121,10 @@ public final class FencingPolicy {
      * result is a refusal.
      */
     Future<Optional<ProblemDetails>> checkWithCell(String sequencer) {
-        if (cell == null) {
+        if (confirmingClient == null) {
             return Future.succeededFuture(Optional.empty());
         }
-        return cell.call(LockApi.checkSequencer(sequencer))
+        return confirmingClient.call(LockApi.checkSequencer(sequencer))
                 .future()
                 .map(FencingPolicy::problemIfInvalid)
                 .recover(failure -> Future.succeededFuture(Optional.of(problemOfFailedCheck(failure))));

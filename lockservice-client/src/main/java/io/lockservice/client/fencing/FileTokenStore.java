@@ -33,9 +33,8 @@ public final class FileTokenStore implements TokenStore, Closeable {
     private static final String CHECKSUM_PREFIX = "crc32c ";
 
     /**
-     * Prefix of the system properties that list the files open in this process. System properties are shared by all class
-     * loaders. A second attempt must not even open the lock file, because the operating system drops the process's lock when
-     * any channel to that file is closed.
+     * The prefix of the system properties that mark a store as open in this process, for all class loaders. The file lock cannot do that: a
+     * second attempt to open the store would open and close the lock file, and the operating system would then drop the process's lock.
      */
     private static final String OPEN_FILE_PROPERTY_PREFIX = "io.lockservice.client.fencing.open:";
 
@@ -129,9 +128,8 @@ public final class FileTokenStore implements TokenStore, Closeable {
             }
             Map<String, Long> all = new TreeMap<>(tokens);
             all.merge(resource, token, Math::max);
-            // The map changes only after a successful write. If it fails, the guard does not admit the token, and saves
-            // it again with
-            // the next request.
+            // Update the map only after a successful write. If the write fails, the guard refuses the request, and
+            // tries to save the token again with the next one.
             tokens.putAll(runUninterruptibly(() -> writeTokens(all)));
         } finally {
             accessLock.unlock();
@@ -202,7 +200,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
         }
     }
 
-    /** Syncs the directory. Otherwise a power failure could undo the rename. On Windows, Java cannot open a directory. */
+    /** Syncs the directory, so that a power failure cannot undo the rename. Skipped on Windows, where Java cannot open a directory. */
     private void forceDirectory() throws IOException {
         Path directory = file.getParent();
         if (directory != null && !System.getProperty("os.name").startsWith("Windows")) {

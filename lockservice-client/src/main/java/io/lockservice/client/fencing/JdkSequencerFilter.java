@@ -21,7 +21,7 @@ import java.util.Optional;
  * }</pre>
  */
 public final class JdkSequencerFilter extends Filter {
-    private static final int MAX_UNREAD_BYTES = 4 << 20;
+    private static final int MAX_DISCARDED_BODY_BYTES = 4 << 20;
 
     private final FencingPolicy policy;
 
@@ -96,7 +96,7 @@ public final class JdkSequencerFilter extends Filter {
 
     private static void discardBody(InputStream body) throws IOException {
         byte[] chunk = new byte[8_192];
-        int left = MAX_UNREAD_BYTES;
+        int left = MAX_DISCARDED_BODY_BYTES;
         int read = body.read(chunk);
         while (read >= 0 && left > 0) {
             left -= read;

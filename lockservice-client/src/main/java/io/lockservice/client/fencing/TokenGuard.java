@@ -57,7 +57,7 @@ public final class TokenGuard {
     public void admit(String resource, long token) {
         LargestToken largestToken = largestTokenOf(resource, token);
         if (largestToken.differsFrom(token)) {
-            checkBeforeRaising(resource, largestToken, token);
+            checkBeforeRaisingToken(resource, largestToken, token);
             largestToken.actionLock.writeLock().lock();
             raiseTokenAndUnlock(resource, largestToken, token);
         }
@@ -80,7 +80,7 @@ public final class TokenGuard {
     public <T> T write(String resource, long token, Callable<T> action) throws Exception {
         LargestToken largestToken = largestTokenOf(resource, token);
         if (largestToken.differsFrom(token)) {
-            checkBeforeRaising(resource, largestToken, token);
+            checkBeforeRaisingToken(resource, largestToken, token);
             largestToken.actionLock.writeLock().lockInterruptibly();
             raiseTokenAndUnlock(resource, largestToken, token);
         }
@@ -134,7 +134,7 @@ public final class TokenGuard {
         }
     }
 
-    private static void checkBeforeRaising(String resource, LargestToken largestToken, long token) {
+    private static void checkBeforeRaisingToken(String resource, LargestToken largestToken, long token) {
         check(resource, largestToken, token);
         if (largestToken.actionLock.getReadHoldCount() > 0) {
             throw new IllegalStateException(

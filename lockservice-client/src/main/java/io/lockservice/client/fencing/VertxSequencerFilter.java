@@ -62,8 +62,8 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
                         request.resume();
                         refuse(request, finalRefusal.get());
                     } else {
-                        // The body arrives in a later task,
-                        // so the handler has time to register for it or to pause the request again.
+                        // Resuming first loses no data: Vert.x delivers the body in a later task, so the next handler
+                        // can still register for it or pause the request again.
                         request.resume();
                         next.handle(request);
                     }

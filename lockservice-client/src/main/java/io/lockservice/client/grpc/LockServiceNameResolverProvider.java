@@ -28,8 +28,8 @@ public final class LockServiceNameResolverProvider extends NameResolverProvider 
     private static final String SCHEME = "lockservice";
 
     /**
-     * This provider's priority. It is below the 5 of gRPC's DNS provider, because the highest priority also gets the targets without a
-     * scheme.
+     * This provider's priority. gRPC gives targets without a scheme to the provider with the highest priority. That should remain its DNS
+     * provider, which has 5.
      */
     private static final int PRIORITY = 1;
 

@@ -24,16 +24,19 @@ public final class HeldLock implements AutoCloseable {
     private final SessionGrant grant;
     private final Session session;
     private final Loss loss;
-    private final long acquiredNanos;
+    private final long acquiredAtNanos;
     private volatile boolean ended;
 
     /** Whether the program has released this hold, or has a listener for its loss. */
     private volatile boolean isReleasedOrHasListener;
 
-    /** Whether the program's latest query, such as {@link #isHeld()}, was answered with "not held". */
+    /**
+     * Whether the program's latest query, such as {@link #isHeld()}, returned "not held". The program has then noticed the loss, so
+     * {@link #close} does not throw.
+     */
     private volatile boolean wasToldNotHeld;
 
-    private volatile long lostNanos;
+    private volatile long lostAtNanos;
 
     private volatile @Nullable LockServiceException lossReason;
 
@@ -58,7 +61,7 @@ public final class HeldLock implements AutoCloseable {
         this.grant = grant;
         this.session = grant.session;
         this.loss = new Loss(session.client().loop());
-        this.acquiredNanos = session.client().loop().nanoTime();
+        this.acquiredAtNanos = session.client().loop().nanoTime();
     }
 
     /** The name of the locked node, with the cell's real name instead of {@code local}. */
@@ -91,15 +94,18 @@ public final class HeldLock implements AutoCloseable {
      * as the lease runs out here, which is before it ends in the cell; true again if the session turns out to be safe.
      */
     public boolean isHeld() {
-        return noteReportedAsHeld(isCertainlyHeld());
+        return recordHeldAnswer(isCertainlyHeld());
     }
 
     private boolean isCertainlyHeld() {
         return !isReleaseInDoubt && !ended && session.state() == Session.State.SAFE;
     }
 
-    /** Records whether the program is being told that it holds the lock, and returns {@code isHeld}. */
-    private boolean noteReportedAsHeld(boolean isHeld) {
+    /**
+     * Records the answer that the program is about to get, and returns it. After a false answer the program has noticed the loss, so
+     * {@link #close} does not throw.
+     */
+    private boolean recordHeldAnswer(boolean isHeld) {
         wasToldNotHeld = !isHeld;
         return isHeld;
     }
@@ -109,9 +115,9 @@ public final class HeldLock implements AutoCloseable {
      * lock is not over.
      */
     public boolean isOver() {
-        // Note the answer only if the hold has ended. "Not over" does not mean "held", so it must not reset
-        // wasToldNotHeld.
-        return hasEnded() && !noteReportedAsHeld(false);
+        // If this returns true, the program has noticed any loss: record that, so that close() does not throw. Record
+        // nothing otherwise, because a lock in jeopardy is neither over nor certainly held.
+        return hasEnded() && !recordHeldAnswer(false);
     }
 
     boolean hasEnded() {
@@ -121,13 +127,13 @@ public final class HeldLock implements AutoCloseable {
     /** How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
     public long remainingMs() {
         long remainingMs = isReleaseInDoubt || ended ? 0 : session.remainingMs();
-        noteReportedAsHeld(remainingMs > 0);
+        recordHeldAnswer(remainingMs > 0);
         return remainingMs;
     }
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return grant.check(session.client()::call).map(this::noteReportedAsHeld);
+        return grant.check(session.client()::call).map(this::recordHeldAnswer);
     }
 
     /**
@@ -140,14 +146,14 @@ public final class HeldLock implements AutoCloseable {
     public Future<Boolean> settled() {
         return session.client().loop().call(() -> {
             if (ended || session.state() == Session.State.SAFE) {
-                return Future.succeededFuture(noteReportedAsHeld(!loss.isSo()));
+                return Future.succeededFuture(recordHeldAnswer(!loss.isSo()));
             }
             return grant.check(session::call)
                     .map(valid -> valid || (isEndProcessed && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)
                             : Future.failedFuture(failure))
-                    .map(this::noteReportedAsHeld);
+                    .map(this::recordHeldAnswer);
         });
     }
 
@@ -160,7 +166,10 @@ public final class HeldLock implements AutoCloseable {
         addInternalLossListener(listener);
     }
 
-    /** Same as {@link #onLost}, for the client's internal listeners. Such a listener does not count as the program noticing the loss. */
+    /**
+     * Same as {@link #onLost}, for the client's internal listeners. They do not tell the program, so {@link #close} still throws for a loss
+     * that the program has not noticed.
+     */
     void addInternalLossListener(Consumer<LockServiceException> listener) {
         loss.tell(listener);
     }
@@ -204,8 +213,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock while it is unknown whether it is still held. The listeners of {@link #onLost} are called, as after a
-     * loss. Does nothing if the lock was released or lost before.
+     * Releases the lock and treats it as lost. Use it to stop waiting for a session that is in jeopardy. The listeners of {@link #onLost}
+     * are called, as after a loss. Does nothing if the lock was released or lost before.
      */
     public void giveUp() {
         isReleasedOrHasListener = true;
@@ -245,7 +254,7 @@ public final class HeldLock implements AutoCloseable {
      */
     @Override
     public void close() {
-        LockServiceException unnoticedLoss = wouldProgramKnowOfLoss() ? null : lossExceptionOrNull();
+        LockServiceException unnoticedLoss = countsLossAsNoticed() ? null : lossExceptionOrNull();
         if (unnoticedLoss != null) {
             // Do not wait for the release: the cell may be unreachable, and a wait would only delay the exception.
             release();
@@ -256,25 +265,30 @@ public final class HeldLock implements AutoCloseable {
         session.client().closing().close("the lock of " + name(), () -> releaseOnLoop(GivingBack::done));
     }
 
-    /** Whether the program has noticed a loss of this lock, or would notice one. If so, {@link #close} does not throw. */
-    boolean wouldProgramKnowOfLoss() {
-        // A call that the cell refused for this lock's sequencer has told the program of the loss. Ignore refusals from
-        // more than a lease before the loss: such a transaction may have failed because of another guard.
-        long noticedNanos = lossReason == null ? session.client().loop().nanoTime() : lostNanos;
+    /**
+     * Whether a loss of this lock counts as noticed by the program. {@link #close} throws only for a loss that the program has not noticed.
+     */
+    boolean countsLossAsNoticed() {
+        // The program has also noticed the loss if the cell refused a call that was fenced by this lock. But a failed
+        // transaction is recorded as such a refusal whichever of its guards failed. So ignore refusals from more than
+        // one lease before the loss.
+        long noticedNanos = lossReason == null ? session.client().loop().nanoTime() : lostAtNanos;
         long earliestNanos = noticedNanos - TimeUnit.MILLISECONDS.toNanos(session.leaseMs());
         return isReleasedOrHasListener
                 || wasToldNotHeld
-                || session.isLossKnown(acquiredNanos)
+                || session.isLossKnown(acquiredAtNanos)
                 || session.client().refusedFences().wasRefusedSince(sequencer(), earliestNanos);
     }
 
     /**
-     * Returns the exception that reports a loss of the lock up to now; null if the lock is certainly held, or the program is releasing it.
+     * Returns a {@code lock-lost} exception if the lock was lost or its lease has run out. Returns null if the lock is certainly held, or
+     * if the program began to release it before any loss.
      */
     @Nullable
     LockServiceException lossExceptionOrNull() {
         boolean isHeldOrReleasing = ended || isReleaseInDoubt || session.state() == Session.State.SAFE;
-        // Read the reason last, because a loss sets the reason before it ends the hold.
+        // Read lossReason after ended. markLost writes them in the opposite order, so a concurrent loss is never
+        // mistaken for a release.
         LockServiceException reason = lossReason;
         if (reason == null && isHeldOrReleasing) {
             return null;
@@ -296,7 +310,7 @@ public final class HeldLock implements AutoCloseable {
      */
     void markLost(LockServiceException reason) {
         if (!ended) {
-            lostNanos = session.client().loop().nanoTime();
+            lostAtNanos = session.client().loop().nanoTime();
             lossReason = reason;
             ended = true;
             loss.happened(reason);
@@ -311,7 +325,7 @@ public final class HeldLock implements AutoCloseable {
         return grant.isGone();
     }
 
-    boolean mayBeReleased() {
+    boolean canBeginRelease() {
         return !hasEnded() && !isReleaseInDoubt;
     }
 
@@ -333,7 +347,7 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
-    /** Called when the cell has answered a transaction that might release this hold. The hold continues unless it was released. */
+    /** Called when the transaction of {@link #beginRelease} has a known outcome. If it did not release this hold, the hold continues. */
     void clearReleaseInDoubt() {
         isReleaseInDoubt = false;
     }
@@ -352,7 +366,7 @@ public final class HeldLock implements AutoCloseable {
 
     private void processEnd(boolean isLost) {
         isEndProcessed = true;
-        long heldNanos = session.client().loop().nanoTime() - acquiredNanos;
+        long heldNanos = session.client().loop().nanoTime() - acquiredAtNanos;
         session.client().observers().tell(observer -> observer.lockEnded(name(), heldNanos, isLost));
         onHoldEnded.run();
     }

@@ -70,14 +70,14 @@ public final class HeldLocks implements AutoCloseable {
     }
 
     /**
-     * Returns the exception for the first lost lock. Empty if no lock is lost, or if the program has noticed any of the losses: it has then
-     * stopped its work under all these locks.
+     * Returns the exception that {@link #close} throws for the first lost lock. Empty if no lock is lost, or if the program has noticed at
+     * least one loss, which is enough for it to stop the work that needs all the locks.
      */
     private Optional<LockServiceException> findUnnoticedLoss() {
         List<HeldLock> lost = all().stream()
                 .filter(lock -> lock.lossExceptionOrNull() != null)
                 .toList();
-        return lost.stream().anyMatch(HeldLock::wouldProgramKnowOfLoss)
+        return lost.stream().anyMatch(HeldLock::countsLossAsNoticed)
                 ? Optional.empty()
                 : lost.stream().findFirst().map(HeldLock::lossExceptionOrNull);
     }

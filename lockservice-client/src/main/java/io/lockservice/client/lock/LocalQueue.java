@@ -43,12 +43,12 @@ final class LocalQueue {
             return;
         }
         boolean isReader = shares(ahead, request);
-        boolean isAgain = ahead.isOf(request.options().actor());
+        boolean isAgain = ahead.belongsToActor(request.options().actor());
         SessionGrant grant = ahead.grant();
         if (isAgain && isReader && grant != null && grant.admitsReaders() && session.state() == Session.State.SAFE) {
             // A waiting writer waits for this actor anyway.
             request.share(grant);
-        } else if (request.isTry() && !mayComeAtOnce(ahead, request)) {
+        } else if (request.isTryLock() && !mayComeAtOnce(ahead, request)) {
             request.fail(new LockHeldException("this session already holds or waits for " + name, List.of(), 0));
         } else if (isAgain && !isReader && request.options().waitTime() == null) {
             request.fail(new LockServiceException(
@@ -84,7 +84,7 @@ final class LocalQueue {
         }
         List<QueueEntry> readers =
                 waiting.stream().takeWhile(each -> shares(ahead, each)).toList();
-        if (ahead.grant() == null ? readers.stream().noneMatch(QueueEntry::isTry) : readers.isEmpty()) {
+        if (ahead.grant() == null ? readers.stream().noneMatch(QueueEntry::isTryLock) : readers.isEmpty()) {
             return;
         }
         isAsking = true;
@@ -116,7 +116,7 @@ final class LocalQueue {
             return true;
         }
         readers.stream()
-                .filter(reader -> reader.isTry() && waiting.contains(reader))
+                .filter(reader -> reader.isTryLock() && waiting.contains(reader))
                 .forEach(reader ->
                         reader.fail(new LockHeldException("a writer holds or waits for " + name, holders, waiters)));
         return false;

@@ -39,8 +39,8 @@ public record LockOptions(
     private static final Pattern VALID_ACTOR = Pattern.compile("[\\x21-\\x7E]{0,64}");
 
     /**
-     * The placeholder that {@link #withOwnActor} stores as the actor. Each call replaces it with a new name. A separate flag would change
-     * the components of this released record.
+     * The value of {@code actor} that stands for {@link #withOwnActor}: each lock request replaces it with a unique name. It is not a
+     * separate flag, because a new component would break users of this public record.
      */
     private static final String UNIQUE_ACTOR_PLACEHOLDER = "own-*";
 
@@ -59,7 +59,9 @@ public record LockOptions(
         }
     }
 
-    /** Creates options that name no thread or task as their {@linkplain #withActor actor}. */
+    /**
+     * Creates options with an empty {@linkplain #withActor actor}: deadlock detection treats all such requests of a session as one task.
+     */
     public LockOptions(
             LockMode mode,
             @Nullable Duration waitTime,
@@ -140,7 +142,10 @@ public record LockOptions(
         return "own-" + ACTOR_COUNTER.incrementAndGet();
     }
 
-    /** Builds the HTTP call for one poll that waits up to {@code pollMs}. Polls of equal length get identical calls. */
+    /**
+     * Builds the HTTP call for one long poll of up to {@code pollMs}. Equal arguments give identical calls, so polls can share an
+     * idempotency key.
+     */
     ApiCall<Optional<LockApi.Grant>> toAcquireCall(Operation put, long pollMs) {
         return LockApi.acquireLock(put, mode, pollMs, create, note, lockDelayMs, reclaim, actor);
     }

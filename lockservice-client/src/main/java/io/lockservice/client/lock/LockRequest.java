@@ -43,13 +43,13 @@ import org.jspecify.annotations.Nullable;
 public final class LockRequest extends PendingLock {
     private static final System.Logger LOG = PlainLog.of(LockRequest.class);
 
-    private static final long LONG_LOCAL_WAIT_MS = 10_000;
+    private static final long LOG_LOCAL_WAIT_AFTER_MS = 10_000;
 
-    /** How long the cell may take after the end of the wait to report who holds the lock. */
+    /** How long a request that has timed out still waits for the cell's answer, so that its exception can name the holders. */
     private static final long ANSWER_GRACE_MS = 500;
 
     private static final long MAX_POLL_MS = 20_000;
-    private static final long QUICK_POLL_PAUSE_MS = 250;
+    private static final long PAUSE_AFTER_EARLY_REPLY_MS = 250;
 
     private enum State {
         QUEUED_LOCALLY,
@@ -77,8 +77,8 @@ public final class LockRequest extends PendingLock {
     private int failedPollCount;
 
     /**
-     * Whether the current attempt asks for the lock without waiting. The first attempt does so if the client has reached its limit of
-     * waiting calls. A long poll would then be held back in the client, even if the lock is free.
+     * Whether the current attempt is a try-lock instead of a long poll. A request starts with a try-lock if the client has reached its
+     * limit of waiting calls, because the client would delay a long poll even if the lock is free.
      */
     private boolean isTryingWithoutWait;
 
@@ -126,7 +126,7 @@ public final class LockRequest extends PendingLock {
         begin(this::start);
     }
 
-    private boolean isTry() {
+    private boolean isTryLock() {
         return options.waitTime() != null && options.waitTime().isZero();
     }
 
@@ -141,9 +141,9 @@ public final class LockRequest extends PendingLock {
         if (wait != null && !wait.isZero() && (state == State.QUEUED_LOCALLY || state == State.ASKING)) {
             waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
         } else if (state == State.QUEUED_LOCALLY) {
-            waitTimer = isTry()
+            waitTimer = isTryLock()
                     ? loop.after(retries.operationTimeoutMs(), this::onWaitTimeout)
-                    : loop.after(LONG_LOCAL_WAIT_MS, this::logLongLocalWait);
+                    : loop.after(LOG_LOCAL_WAIT_AFTER_MS, this::logLongLocalWait);
         }
     }
 
@@ -154,7 +154,7 @@ public final class LockRequest extends PendingLock {
                             + retries.becauseOfIdentity(),
                     List.of(),
                     0));
-        } else if (!isTry()) {
+        } else if (!isTryLock()) {
             waitTimer = loop.after(ANSWER_GRACE_MS, this::failWithoutAnswer);
         }
     }
@@ -169,8 +169,8 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Logs a hint if the request still waits behind another request of its session. The caller may be waiting for a lock that it holds
-     * itself, which the client detects only if the requests have an {@linkplain LockOptions#withActor actor}.
+     * Logs a hint if the request still waits behind another request of its session, because the caller may be waiting for a lock that it
+     * holds itself. The client can detect that deadlock only if the requests name their thread or task with {@link LockOptions#withActor}.
      */
     private void logLongLocalWait() {
         if (state == State.QUEUED_LOCALLY) {
@@ -182,7 +182,10 @@ public final class LockRequest extends PendingLock {
         }
     }
 
-    /** Starts to ask the cell for the lock, under a new idempotency key. No earlier request of this session for the name is left. */
+    /**
+     * Starts to ask the cell for the lock, under a new idempotency key. Called only after the session's earlier requests for this lock have
+     * ended.
+     */
     private void startPolling() {
         state = State.ASKING;
         pollMs = pollMs(options.waitTime(), waitedMs());
@@ -249,7 +252,9 @@ public final class LockRequest extends PendingLock {
         }
     }
 
-    /** Completes the request with a hold on a grant: either the request's own grant, or a shared one of the same session. */
+    /**
+     * Gives the caller a new {@link HeldLock}. {@code source} is this request's own grant, or a shared lock that the session already holds.
+     */
     private void share(SessionGrant source) {
         stopWaiting(State.DELIVERED);
         HeldLock lock = source.addHolder(options.actor());
@@ -262,7 +267,7 @@ public final class LockRequest extends PendingLock {
         if (isWaitOver()) {
             failWithHolders();
         } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos) < pollMs / 2) {
-            loop.after(QUICK_POLL_PAUSE_MS, () -> poll(currentPolls));
+            loop.after(PAUSE_AFTER_EARLY_REPLY_MS, () -> poll(currentPolls));
         } else {
             poll(currentPolls);
         }
@@ -302,8 +307,8 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Fails the request, and releases what the cell may have for it. The request stays at the head of the local queue until that is done: a late
-     * release would take the lock from the next request.
+     * Fails the request, and removes any queue entry or hold that it has in the cell. The session's next request for this lock waits until
+     * that is done, because a delayed release could otherwise release that request's lock.
      */
     private void fail(Throwable cause) {
         if (state == State.DELIVERED || state == State.WITHDRAWING || state == State.ENDED) {
@@ -345,8 +350,8 @@ public final class LockRequest extends PendingLock {
         }
 
         @Override
-        public boolean isTry() {
-            return LockRequest.this.isTry();
+        public boolean isTryLock() {
+            return LockRequest.this.isTryLock();
         }
 
         @Override
@@ -360,7 +365,7 @@ public final class LockRequest extends PendingLock {
         }
 
         @Override
-        public boolean isOf(String actor) {
+        public boolean belongsToActor(String actor) {
             SessionGrant currentGrant = grant();
             return !actor.isEmpty()
                     && !isLeaving()

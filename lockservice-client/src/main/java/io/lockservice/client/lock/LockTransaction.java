@@ -161,7 +161,7 @@ final class LockTransaction {
             return;
         }
         for (HeldLock lock : releases) {
-            if (!lock.mayBeReleased()) {
+            if (!lock.canBeginRelease()) {
                 fail(new LockServiceException(
                         ProblemCode.NOT_HELD.label(),
                         "nothing was done: " + lock.name() + " is lost, released, or in another transaction"));
@@ -402,7 +402,7 @@ final class LockTransaction {
         }
 
         @Override
-        public boolean isTry() {
+        public boolean isTryLock() {
             return true;
         }
 
@@ -417,7 +417,7 @@ final class LockTransaction {
         }
 
         @Override
-        public boolean isOf(String actor) {
+        public boolean belongsToActor(String actor) {
             SessionGrant now = grant();
             return !actor.isEmpty() && now != null && now.isHeldBy(actor);
         }

@@ -7,7 +7,7 @@ interface QueueEntry {
     LockOptions options();
 
     /** Whether the entry does not wait for others. */
-    boolean isTry();
+    boolean isTryLock();
 
     /** The grant that the program holds through this entry; null before and after that. */
     @Nullable
@@ -17,7 +17,7 @@ interface QueueEntry {
     boolean isLeaving();
 
     /** Whether {@code actor} has this entry or its grant. False for an empty actor, which may be anybody. */
-    boolean isOf(String actor);
+    boolean belongsToActor(String actor);
 
     /** Earlier entries have left, so this one may ask the cell. */
     void reachedHead();

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>All users share the session: do not close it. Thread-safe.
  *
- * <p>A bean that injects a plain {@code Session} gets its own, which nothing replaces. A refresh of a bean in the refresh scope
- * closes that session. Each {@code getObject()} of an {@code ObjectProvider} of sessions opens one that you must close.
+ * <p>A bean that injects a plain {@code Session} gets a separate session, which is not replaced when it ends. If the bean is in the refresh
+ * scope, a refresh closes that session. Each {@code getObject()} of an {@code ObjectProvider} of sessions opens one that you must close.
  */
 public final class RenewingSession {
     private final LockServiceClient client;
@@ -32,7 +32,7 @@ public final class RenewingSession {
     }
 
     /**
-     * Waits for {@link #current}, and throws what that fails with.
+     * Blocks until {@link #current} completes, and returns the session or throws the failure.
      *
      * @throws IllegalStateException on an event loop, which must not wait
      */
