@@ -171,7 +171,7 @@ inline endLease() {
     me.leaseHolder = 0; me.leaseRest = 0
 }
 
-// Paxos.recover and Acceptor.recovered. The journal may have an entry that was learned from a peer, under any leader's number.
+// Paxos.recover and Acceptor.finishRecovery. The journal may have an entry that was learned from a peer, under any leader's number.
 inline crash(learned) {
     printf("r%d crashes and restarts\n", self);
     giveUp();

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The names of the three ACLs of a node, or of an {@linkplain Request.SetAclRule ACL rule}, which assigns ACLs to a whole subtree.
  *
- * @param name the node, or the name of the rule. A rule whose name ends with {@code *} is for all names in that directory with that prefix
+ * @param name the node, or the name of the rule. A rule whose name ends with {@code *} covers every name in that directory that starts with
+ *     the text before the {@code *}
  * @param read who may read; null for no ACL
  * @param write who may write and lock; null for no ACL
  * @param change who may change the ACLs; null for no ACL
@@ -17,7 +18,7 @@ public record NamedAcls(
         @Nullable String read,
         @Nullable String write,
         @Nullable String change) {
-    /** The directory in the root that has the ACL files. */
+    /** The name of the directory that contains the ACL files. It is a child of the root. */
     public static final String DIRECTORY = "acl";
 
     /**

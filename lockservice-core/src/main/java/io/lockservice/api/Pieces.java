@@ -30,7 +30,7 @@ public final class Pieces {
         return pieces;
     }
 
-    /** The number of bytes. */
+    /** Returns the number of bytes in {@code storage}, which is a result of {@link #of}. */
     public static int length(Object storage) {
         return storage instanceof byte[][] pieces
                 ? (pieces.length - 1) * PIECE_BYTES + pieces[pieces.length - 1].length

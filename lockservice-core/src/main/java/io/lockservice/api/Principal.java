@@ -17,7 +17,10 @@ public final class Principal {
                 : problemOfCertificate(name);
     }
 
-    /** Same as {@link #problem}, for the name in a certificate, which may be that of a replica. */
+    /**
+     * Why {@code name} cannot be the principal of a certificate, or null if it can. Unlike {@link #problem}, this allows the names of
+     * replicas.
+     */
     public static @Nullable String problemOfCertificate(String name) {
         if (name.isEmpty() || name.length() > MAX_CHARS) {
             return "has " + name.length() + " characters; a principal has 1 to " + MAX_CHARS;

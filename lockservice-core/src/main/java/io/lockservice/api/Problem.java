@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refusal (RFC 9457).
+ * An error in a reply, modelled on HTTP problem details (RFC 9457).
  *
  * @param code the kind of problem
  * @param detail one plain sentence: what is wrong and what to do
@@ -86,7 +86,7 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     public record Held(List<Reply.Holder> holders, int waiters) implements Extras {}
 
     /**
-     * A lock-delay.
+     * Says that a lock-delay blocks the lock: after a holder's session has expired, the lock is not granted for a while.
      *
      * @param tokens tokens of the holds whose sessions expired
      * @param remainingMs time until the lock can be granted, or -1 if the answering replica does not know it
@@ -114,7 +114,7 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     /** Why the sequencer is not valid. */
     public record Invalid(InvalidSequencer reason) implements Extras {}
 
-    /** The quota: its key in the configuration of the cell. */
+    /** Names the exceeded quota by its key in the cell's configuration. */
     public record Quota(String quota) implements Extras {}
 
     /** The maximum size in bytes. */

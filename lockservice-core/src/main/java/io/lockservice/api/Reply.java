@@ -39,7 +39,7 @@ public sealed interface Reply {
     }
 
     /**
-     * A session as others see it.
+     * The basic data of a session, without its locks, nodes and handles.
      *
      * @param remainingMs -1 if the answering replica does not know it
      * @param principal who opened it; null if that was anonymous, or if the cell has not recorded it
@@ -59,7 +59,7 @@ public sealed interface Reply {
     }
 
     /**
-     * Describes a reply whose lists were cut to a limit.
+     * The paging data of a reply whose lists were truncated to the request's limit.
      *
      * @param counts the length of each whole list, in the order of the reply's components
      * @param next where the next page begins; null if there is none
@@ -235,10 +235,10 @@ public sealed interface Reply {
     record HistoryRules(List<HistoryRule> rules) implements Reply {}
 
     /**
-     * What a rollback would do.
+     * The steps that would restore a file or subtree to a past moment, see {@link Request.PlanRollback}.
      *
      * @param steps up to 1,000, in the order in which they must be done. Steps with {@link RollbackStep.Action#KEEP} come last
-     * @param inFirst how many of the steps are in the first transaction. Only these have their contents
+     * @param inFirst how many of the steps are in the first transaction. Only these steps include file contents
      * @param changes the number of all steps, except those with {@code KEEP}
      * @param transactions how many transactions all steps need
      */
@@ -267,7 +267,7 @@ public sealed interface Reply {
             List<AclFile> files,
             @Nullable Name next) implements Reply {}
 
-    /** The file of an ACL, with its lines as the cell reads them. */
+    /** An ACL file: the name of the ACL, and the principals that the cell has parsed from its lines. */
     record AclFile(String acl, List<String> principals) {}
 
     /**
@@ -289,16 +289,19 @@ public sealed interface Reply {
      * @param kind what {@code name} identifies, such as {@link #PRINCIPAL} or {@link #SESSION}
      */
     record Use(String quota, String kind, String name, long used) {
-        /** The {@code quota} value for the number of keep-alives that wait at a replica. */
+        /** The {@code quota} of an entry that counts the keep-alives waiting at a replica. */
         public static final String KEEP_ALIVES = "keepAlives";
 
-        /** The {@code quota} value for the heap that the replicated state uses, in bytes. */
+        /** The {@code quota} of an entry that measures the heap usage of the replicated state, in bytes. */
         public static final String HEAP = "heapBytes";
 
-        /** The {@code quota} value for the heap that the stored outcomes of calls with idempotency keys use, in bytes. */
+        /**
+         * The {@code quota} of an entry that measures the heap usage of stored outcomes, in bytes. The cell stores the outcome of a call
+         * with an idempotency key, to answer its retries.
+         */
         public static final String OUTCOMES = "outcomeBytes";
 
-        /** The {@code quota} value for the heap that earlier versions of files use, in bytes. */
+        /** The {@code quota} of an entry that measures the heap usage of earlier file versions, in bytes. */
         public static final String HISTORY = "historyBytes";
 
         /** The {@code kind} of an entry for all users together. Its {@code name} is empty. */
@@ -354,7 +357,7 @@ public sealed interface Reply {
      * @param sessions number of living sessions
      * @param nodes number of files and directories, including the root
      * @param locks number of locks in use
-     * @param level the features that it uses; null from a replica before version 7
+     * @param level the cluster version and the versions of the members; null from a replica before version 7
      * @param health of each member, ascending by id; null from a replica before version 9
      */
     record CellState(
@@ -406,10 +409,11 @@ public sealed interface Reply {
     }
 
     /**
-     * Whether a member can do its work.
+     * The health of one member of the cell.
      *
      * @param id the replica
-     * @param problem why the replica cannot count towards a majority, in words that follow "replica N"; empty if it can
+     * @param problem why the replica cannot count towards a majority, as the rest of a sentence that starts with "replica N"; empty if it
+     *     can
      * @param priority the replica with the highest one is the preferred leader
      * @param links the connections from the other members, as far as they are known
      */
@@ -425,7 +429,7 @@ public sealed interface Reply {
     record Link(int from, boolean isHeard, int roundTripMs) {}
 
     /**
-     * The features that a cell uses, and the versions of its members.
+     * The cluster version, which determines the features that a cell uses, and the versions of its members.
      *
      * @param level the cluster version, which every member was known to run. It never falls
      * @param oldestVersion the oldest version that a member may run

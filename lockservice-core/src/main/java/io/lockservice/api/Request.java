@@ -14,7 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A request of a client. Names are valid and contain the cell's real name; numbers are within the limits of the API. */
+/**
+ * A request of a client. Names are valid and contain the cell's real name, not the alias {@code local}; numbers are within the limits of
+ * the API.
+ */
 public sealed interface Request {
     /** A request that is answered from the replicated state, without a log entry. */
     sealed interface Read extends Request
@@ -180,7 +183,7 @@ public sealed interface Request {
      * @param ack sequence number of the last event that the client has processed, 0 for none, or {@link #NO_ACK}
      */
     record KeepAlive(String session, long waitMs, long ack) implements Request {
-        /** The client does not acknowledge events. */
+        /** The value of {@code ack} for a client that does not acknowledge events. */
         public static final long NO_ACK = -1;
     }
 
@@ -285,7 +288,7 @@ public sealed interface Request {
      * null.
      *
      * @param entries as in {@link GetLock}
-     * @param contended whether to list only locks that have a queue or a lock-delay, or have kept somebody out lately
+     * @param contended whether to list only locks that have a queue or a lock-delay, or have recently blocked a request
      */
     record ListLocks(Name prefix, int limit, @Nullable Name after, int entries, boolean contended) implements Read {
         /** Lists all locks with all their holders and waiters. */
@@ -321,8 +324,8 @@ public sealed interface Request {
     record Register(Name name, Content content) implements Write, OfNode {}
 
     /**
-     * A write that also creates its node's {@link Ledger}, if the node has none. Such writes are not allowed in the directories of ACLs and
-     * services.
+     * A write to a node with a {@link Ledger}, which holds ZooKeeper-style counters and attributes. The write creates the ledger if the
+     * node has none. Such writes are not allowed in the directories of ACLs and services.
      */
     sealed interface Edit extends Write, OfNode permits CreateFile, UpdateFile, RaiseCounts {
         /** The new content, or null to keep the old one. */
@@ -380,8 +383,8 @@ public sealed interface Request {
     record UpdateFile(Name name, @Nullable Content content, Map<String, String> attributes) implements Edit {}
 
     /**
-     * Raises two counts of a node's {@link Ledger} to at least these values. Only ZooKeeper's port sends it, while a tree is migrated from
-     * ZooKeeper.
+     * Raises {@link Ledger#contentWrites} and {@link Ledger#childrenCreated} of a node to at least the given values. Only ZooKeeper's port
+     * sends it, while a tree is migrated from ZooKeeper.
      */
     record RaiseCounts(Name name, long contentWrites, long childrenCreated) implements Edit {
         @Override
@@ -405,8 +408,8 @@ public sealed interface Request {
      * Makes the cell's revision at least {@code revision}, so that zxids keep growing after a migration from ZooKeeper. The caller needs
      * the right to write {@code name}.
      *
-     * <p>Only the server's ZooKeeper port sends this request. It makes sure that {@code revision} is below the revisions that restoring a
-     * backup would assign.
+     * <p>Only the server's ZooKeeper port sends this request. The port keeps {@code revision} below the revisions that a cell would use
+     * after a restore from a backup.
      */
     record RaiseRevision(Name name, long revision) implements Write, OfNode {}
 
@@ -449,7 +452,8 @@ public sealed interface Request {
      * nothing.
      *
      * @param unchangedSince the plan is refused if it would undo a change after this revision; null for no such condition
-     * @param isResumed whether the caller has done a part of this rollback, whose first plan was at {@code unchangedSince}
+     * @param isResumed whether the caller continues a rollback that it has partly executed. {@code unchangedSince} is then the revision at
+     *     which the first plan was made
      */
     record PlanRollback(Name name, Moment to, @Nullable Long unchangedSince, boolean isResumed) implements Read {}
 
@@ -462,7 +466,7 @@ public sealed interface Request {
      * Reads what a principal may do with a node. If the node does not exist, reads the rights that apply to creating it.
      *
      * @param principal whose rights to look up
-     * @param acl the name of an ACL to try instead of the three that count for the node, or null
+     * @param acl the name of an ACL to evaluate in place of the node's read, write and change ACLs, or null
      */
     record TestAcl(Name name, String principal, @Nullable String acl) implements Read {}
 
@@ -496,10 +500,13 @@ public sealed interface Request {
         }
     }
 
-    /** Changes the access policy of the whole cell, or of names that do not exist yet. Only for operators. */
+    /** A write that turns on strict ACLs, or that sets or removes an {@linkplain SetAclRule ACL rule}. Only for operators. */
     sealed interface Govern extends Write permits CloseCell, SetAclRule, RemoveAclRule {}
 
-    /** Turns on strict ACLs in a cell that an earlier version has created, so that principals can no longer undo each other's ACLs. */
+    /**
+     * Turns on strict ACLs in a cell that an earlier version has created, so that principals can no longer undo each other's ACLs. Despite
+     * its name, this request does not stop the cell.
+     */
     record CloseCell() implements Govern {}
 
     /**
@@ -584,7 +591,7 @@ public sealed interface Request {
             return turn() == null && operations().noneMatch(Write.class::isInstance);
         }
 
-        /** Returns the first {@link Guard.Turn} among the guards, or null. */
+        /** Returns the first guard on the session's sequence number ({@link Guard.Turn}), or null if there is none. */
         public Guard.@Nullable Turn turn() {
             for (Guard guard : guards) {
                 if (guard instanceof Guard.Turn turn) {
@@ -621,8 +628,8 @@ public sealed interface Request {
         record Epoch(long epoch) implements Guard {}
 
         /**
-         * A guard on the session's turn, a sequence number that starts at 0. If all guards of the transaction hold, the turn becomes
-         * {@code next}, even if an operation then fails.
+         * A guard that checks and advances a per-session sequence number, called the turn, which starts at 0. If all guards of the
+         * transaction hold, the turn becomes {@code next}, even if an operation then fails.
          *
          * <p>A client uses it to keep pipelined transactions in order, and to fence out those of its earlier connection.
          *
@@ -731,7 +738,7 @@ public sealed interface Request {
     /**
      * Lists the nodes at any depth below a node, in name order.
      *
-     * @param contains what the part of a name below {@code name} must contain, in any case; empty for all nodes
+     * @param contains a case-insensitive substring that a node's path, relative to {@code name}, must contain; empty for all nodes
      * @param content whether to add the contents of files
      * @param after the {@code next} of the previous page, or empty
      */

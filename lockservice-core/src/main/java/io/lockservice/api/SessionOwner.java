@@ -19,7 +19,7 @@ public final class SessionOwner {
 
     private SessionOwner() {}
 
-    /** The id of a session of {@code principal}. {@code random} contains no dash, and nobody can guess it. */
+    /** Builds the id of a session of {@code principal}. {@code random} must be unguessable, and must contain no dash. */
     public static String id(String random, String principal) {
         return random + endFor(principal);
     }

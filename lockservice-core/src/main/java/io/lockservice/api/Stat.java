@@ -44,7 +44,7 @@ public record Stat(
         long modifiedAt,
         @Nullable String modifiedBy,
         @Nullable Ledger ledger) {
-    /** A stat without a ledger. */
+    /** Creates the stat of a node that has no {@link Ledger}. */
     public Stat(
             String name,
             NodeKind kind,

@@ -13,7 +13,7 @@ public record TracedNote(String note, @Nullable TraceId trace) {
     private static final char TRACE_SEPARATOR = '\u001f';
     private static final int TRACE_CHARS = 32;
 
-    /** Splits what {@link #toString} has joined. */
+    /** Parses the stored text, as {@link #toString} writes it, into the note and the trace id. */
     public static TracedNote parse(String text) {
         int end = text.length() - TRACE_CHARS - 1;
         TraceId trace = end >= 0 && text.charAt(end) == TRACE_SEPARATOR ? TraceId.parse(text.substring(end + 1)) : null;

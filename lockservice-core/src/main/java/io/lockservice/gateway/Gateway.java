@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * as an error.
  */
 public final class Gateway {
-    private static final long FIRST_RETRY_NANOS = 300_000_000;
-    private static final long MAX_RETRY_NANOS = 2_000_000_000;
+    private static final long FIRST_RETRY_DELAY_NANOS = 300_000_000;
+    private static final long MAX_RETRY_DELAY_NANOS = 2_000_000_000;
 
     /**
      * How many times the retry of a large write is postponed while the link from the leader is busy. There is a limit because the link may
      * stay busy although the write was lost.
      */
-    private static final int MAX_BUSY_LINK_WAITS = 10;
+    private static final int MAX_RETRY_POSTPONEMENTS = 10;
 
     /**
      * An unanswered write is sent again at once if more than this many writes have arrived after it. The cell remembers only the outcomes
@@ -48,8 +48,8 @@ public final class Gateway {
     private static final class OpenCall implements Comparable<OpenCall> {
         final long callId;
         final ClientCall call;
-        final OpenCallLimiter.Place place;
-        final long waitEndNanos;
+        final OpenCallLimiter.Place limiterPermit;
+        final long waitEndsAtNanos;
         final long deadlineNanos;
         long incarnation;
 
@@ -57,22 +57,21 @@ public final class Gateway {
         long number;
 
         /**
-         * The value of {@link Gateway#writeCount} from which {@link Gateway#resendOldestWrite} counts the writes that have arrived after
-         * this one.
+         * The value of {@link Gateway#writeCount} when this write got its number, or when {@link Gateway#resendOldestWrite} last resent it.
          */
         long writeCountAtLastSend;
 
         int sentToLeaderId;
         long sentToTermSequence;
-        long dueNanos;
-        long retryNanos = FIRST_RETRY_NANOS;
+        long dueAtNanos;
+        long retryDelayNanos = FIRST_RETRY_DELAY_NANOS;
         boolean everSent;
 
         /**
          * How many more times the next retry may be postponed because the link from the leader is busy. It is 0 until the call is sent
          * under its current {@link #number}.
          */
-        int busyLinkWaitsLeft;
+        int retryPostponementsLeft;
 
         /** What the leader waits for before it executes this call, in words; null if the leader has reported no delay. */
         @Nullable
@@ -84,11 +83,11 @@ public final class Gateway {
          */
         LargeWrites<OpenCall>.@Nullable Write largeWrite;
 
-        OpenCall(long callId, OpenCallLimiter.Place place, long waitEndNanos, long deadlineNanos) {
+        OpenCall(long callId, OpenCallLimiter.Place place, long waitEndsAtNanos, long deadlineNanos) {
             this.callId = callId;
             this.call = place.call();
-            this.place = place;
-            this.waitEndNanos = waitEndNanos;
+            this.limiterPermit = place;
+            this.waitEndsAtNanos = waitEndsAtNanos;
             this.deadlineNanos = deadlineNanos;
         }
 
@@ -104,15 +103,15 @@ public final class Gateway {
 
         @Override
         public int compareTo(OpenCall other) {
-            return dueNanos == other.dueNanos
+            return dueAtNanos == other.dueAtNanos
                     ? Long.compare(callId, other.callId)
-                    : Long.signum(dueNanos - other.dueNanos);
+                    : Long.signum(dueAtNanos - other.dueAtNanos);
         }
     }
 
     /**
-     * The distance between the incarnation numbers that one process may use, see {@link #incarnationAbove}. It is larger than every initial
-     * incarnation number, because those are based on seconds since 1970.
+     * A process raises its incarnation number only by multiples of this value, see {@link #incarnationAbove}. Initial incarnation numbers
+     * are based on seconds since 1970 and are smaller, so two processes never reach the same number.
      */
     private static final long INCARNATION_MODULUS = 1L << 32;
 
@@ -166,7 +165,7 @@ public final class Gateway {
         return admission;
     }
 
-    /** Accepts a call from a client, which may be sent to the leader in any order with other calls. */
+    /** Accepts a call from a client, without an ordering key: the call may overtake other calls on its way to the leader. */
     public void acceptCall(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
         acceptCall(callId, clientCall, NO_ORDERING_KEY, timeoutMs, sinceNanos, nowNanos);
     }
@@ -196,8 +195,8 @@ public final class Gateway {
         long waitMs = place.call().request() == request && !footprint.isTransaction()
                 ? footprint.operations().get(0).waitMs()
                 : 0;
-        long waitEndNanos = sinceNanos + waitMs * 1_000_000;
-        OpenCall call = new OpenCall(callId, place, waitEndNanos, waitEndNanos + timeoutMs * 1_000_000);
+        long waitEndsAtNanos = sinceNanos + waitMs * 1_000_000;
+        OpenCall call = new OpenCall(callId, place, waitEndsAtNanos, waitEndsAtNanos + timeoutMs * 1_000_000);
         if (hasTimedOut(call, nowNanos)) {
             place.giveBack();
             refuseAsOverloaded(
@@ -245,7 +244,7 @@ public final class Gateway {
         lastCallNumber = number;
         call.incarnation = incarnation;
         call.number = number;
-        call.busyLinkWaitsLeft = 0;
+        call.retryPostponementsLeft = 0;
         callsByNumber.put(number, call);
         if (call.call.request() instanceof Request.Write) {
             openWrites.put(number, call);
@@ -277,16 +276,16 @@ public final class Gateway {
         call.sentToTermSequence = leaderTermSequence;
         boolean wasSent = call.everSent;
         call.everSent = true;
-        call.busyLinkWaitsLeft = MAX_BUSY_LINK_WAITS;
-        long waitLeftMs = Math.max(0, (call.waitEndNanos - nowNanos) / 1_000_000);
+        call.retryPostponementsLeft = MAX_RETRY_POSTPONEMENTS;
+        long waitLeftMs = Math.max(0, (call.waitEndsAtNanos - nowNanos) / 1_000_000);
         // The leader may hold a keep-alive until its wait is over, so add that wait to the retry delay. Early retries
         // would be costly, because every session has a keep-alive open.
         long quietNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
         // Retry rarely if this replica leads: the call cannot get lost on a network, and is dropped only under
         // overload.
-        long retryNanos =
-                leader == self ? quietNanos + MAX_RETRY_NANOS : Math.min(quietNanos + call.retryNanos, MAX_RETRY_NANOS);
-        scheduleRetry(call, retryNanos, nowNanos);
+        long retryDelayNanos =
+                leader == self ? quietNanos + MAX_RETRY_DELAY_NANOS : Math.min(quietNanos + call.retryDelayNanos, MAX_RETRY_DELAY_NANOS);
+        scheduleRetry(call, retryDelayNanos, nowNanos);
         long answeredBelow = openWrites.isEmpty() ? lastCallNumber + 1 : openWrites.firstKey();
         RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);
         if (leader == self) {
@@ -302,14 +301,14 @@ public final class Gateway {
         }
     }
 
-    private void scheduleRetry(OpenCall call, long retryNanos, long nowNanos) {
-        schedule(call, nowNanos + Math.min(retryNanos, call.deadlineNanos - nowNanos));
+    private void scheduleRetry(OpenCall call, long retryDelayNanos, long nowNanos) {
+        schedule(call, nowNanos + Math.min(retryDelayNanos, call.deadlineNanos - nowNanos));
     }
 
-    private void schedule(OpenCall call, long dueNanos) {
+    private void schedule(OpenCall call, long dueAtNanos) {
         if (openCalls.containsKey(call.callId)) {
             callsByDueTime.remove(call);
-            call.dueNanos = dueNanos;
+            call.dueAtNanos = dueAtNanos;
             callsByDueTime.add(call);
         }
     }
@@ -350,7 +349,8 @@ public final class Gateway {
      * Gives a call a new number in its {@link RequestId} and sends it again, because the leader has asked for that. The cell has not
      * executed the call under the old {@code number}, and never will.
      *
-     * <p>The leader asks if the call's incarnation is outdated, or if the call is so old that the cell could soon not recognise a repeat.
+     * <p>The leader requests this in two cases: the call's incarnation is outdated, or so many later calls have overtaken it that the cell
+     * could not reliably detect a duplicate of it.
      */
     public void renumber(long callIncarnation, long number, Leadership term, long nowNanos) {
         OpenCall call = findOpenCall(callIncarnation, number);
@@ -375,8 +375,8 @@ public final class Gateway {
     }
 
     /**
-     * Raises this process's incarnation number above {@code known}, if {@code known} is higher. {@code known} is the highest incarnation of
-     * this replica whose calls the cell has executed. The cell ignores calls of lower ones.
+     * Raises this process's incarnation number if an earlier process of this replica has used a higher one, because the cell would
+     * otherwise ignore this process's calls. {@code known} is the replica's highest incarnation whose calls the cell has executed.
      *
      * <p>Incarnation numbers start at the time at which the data directory was created. So an earlier process can have a higher number if
      * the clock was behind when the current directory was created.
@@ -411,7 +411,7 @@ public final class Gateway {
             openWrites.remove(closed.number);
             callsByNumber.remove(closed.number);
             callsByDueTime.remove(closed);
-            closed.place.giveBack();
+            closed.limiterPermit.giveBack();
             closed.removeFromLargeWrites();
         }
         return closed;
@@ -466,13 +466,13 @@ public final class Gateway {
             if (hasTimedOut(call, nowNanos)) {
                 abandonCall(call.callId);
                 host.respond(call.callId, new Reply.Failed(timeoutProblem(call)));
-            } else if (call.largeWrite != null && call.busyLinkWaitsLeft > 0 && host.isLineBusy(knownLeaderId)) {
+            } else if (call.largeWrite != null && call.retryPostponementsLeft > 0 && host.isLineBusy(knownLeaderId)) {
                 // Postpone the retry, because the answer is probably only delayed. The leader replicates the large
                 // write to this replica over the same busy link, ahead of the answer.
-                call.busyLinkWaitsLeft--;
-                scheduleRetry(call, FIRST_RETRY_NANOS, nowNanos);
+                call.retryPostponementsLeft--;
+                scheduleRetry(call, FIRST_RETRY_DELAY_NANOS, nowNanos);
             } else {
-                call.retryNanos = Math.min(MAX_RETRY_NANOS, call.retryNanos * 2);
+                call.retryDelayNanos = Math.min(MAX_RETRY_DELAY_NANOS, call.retryDelayNanos * 2);
                 sendToLeader(call, nowNanos);
             }
         }
@@ -496,7 +496,7 @@ public final class Gateway {
 
     /** Returns the time until the next call must be sent again or times out; {@link Long#MAX_VALUE} if no call is open. */
     public long nanosUntilDue(long nowNanos) {
-        return callsByDueTime.isEmpty() ? Long.MAX_VALUE : callsByDueTime.first().dueNanos - nowNanos;
+        return callsByDueTime.isEmpty() ? Long.MAX_VALUE : callsByDueTime.first().dueAtNanos - nowNanos;
     }
 
     /**

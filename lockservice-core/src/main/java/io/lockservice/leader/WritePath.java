@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WritePath {
     /**
-     * The refusal that is stored under a call's old {@link RequestId} once the call is to be sent under a new one. It prevents a late retry
-     * with the old id from being executed too.
+     * Marks a {@link RequestId} as replaced: the leader has told the sending replica to resend the call with a new id. A late retry with
+     * the old id finds this refusal, so the call is not executed twice.
      */
     private static final Problem OLD_REQUEST_ID_REFUSAL =
             new Problem(ProblemCode.OVERLOADED, "this call was sent again under another number");
@@ -42,7 +42,7 @@ final class WritePath {
     private final ReadIndex readIndex;
 
     /** For each replica id, the incarnation of the process that sent the latest write. */
-    private final Map<Integer, Long> lastIncarnations = new HashMap<>();
+    private final Map<Integer, Long> lastIncarnationByReplica = new HashMap<>();
 
     WritePath(
             StateMachine state,
@@ -97,8 +97,9 @@ final class WritePath {
     /**
      * Whether this is a new write that the state machine would refuse for lack of permission.
      *
-     * <p>Such a write usually goes through the log like any other. It is refused early if it could otherwise invalidate the caches of other
-     * clients, or get a refusal that reveals how full a directory is.
+     * <p>Usually the state machine refuses such a write, after replication. The leader refuses it earlier in two cases: if clients cache,
+     * because the write would invalidate their caches; and if admission control refuses it, because that refusal could reveal how full a
+     * directory is.
      */
     private boolean isUnauthorized(PendingCall write) {
         return state.refusalOfCaller(write.call()) != null
@@ -125,13 +126,13 @@ final class WritePath {
     }
 
     /**
-     * Drops the waiting calls of a replica's previous process, if the replica has restarted with a lower incarnation number. Executing one
-     * of them would make the cell forget the outcomes of the new process's calls.
+     * Drops the waiting calls of a replica's previous process, if the replica has restarted with a lower incarnation number. The cell keeps
+     * outcomes only for a replica's highest incarnation, so executing one of the old calls would discard the outcomes of the new process.
      *
      * <p>The number falls if the replica gets a new data directory while its clock is behind.
      */
     private void dropCallsOfPreviousProcess(RequestId requestId) {
-        Long last = lastIncarnations.put(requestId.replicaId(), requestId.incarnation());
+        Long last = lastIncarnationByReplica.put(requestId.replicaId(), requestId.incarnation());
         if (last != null && last > requestId.incarnation()) {
             pendingCalls.in(PendingCalls.Phase.HELD).stream()
                     .map(PendingCall::key)
@@ -144,8 +145,8 @@ final class WritePath {
     /**
      * Refuses the write if {@code problem} is not null, and remembers the refusal so that no retry is executed either.
      *
-     * <p>A repeat of a write that was already executed is not refused, but left unanswered. Its replica then retries, and gets the stored
-     * outcome once the leader has capacity.
+     * <p>A duplicate of a write that was already executed is not refused, but left unanswered. Its replica then retries, and gets the
+     * stored outcome once the leader has capacity.
      */
     private void refuseIfProblem(PendingCall write, @Nullable Problem problem) {
         if (problem != null && !state.isRepeat(write.requestId(), write.call())) {
@@ -155,9 +156,10 @@ final class WritePath {
     }
 
     /**
-     * Called after a write of this term was applied. Returns the call that gets {@code reply}, or null if none does.
+     * Called after the state machine has applied a write that was proposed in this term. Returns the pending call to answer with
+     * {@code reply}, or null if no call is to be answered now.
      *
-     * @param reply null if the write has to wait until a large change has been applied in chunks. The write may itself be that change
+     * @param reply null if the write has no result yet: it either started a large change that is applied in chunks, or must wait for one
      */
     @Nullable
     PendingCall onWriteApplied(CallKey key, @Nullable Reply reply) {
@@ -170,7 +172,7 @@ final class WritePath {
             return null;
         }
         write = write == null ? chunkScheduler.remove(key) : write;
-        if (write != null && wasSkippedAsPossibleRepeat(write, reply) && host.renumber(write.requestId())) {
+        if (write != null && wasSkippedAsPossibleDuplicate(write, reply) && host.renumber(write.requestId())) {
             // Remember to refuse the old request id. The sending replica uses it again if it misses the message that
             // asks for a new id.
             refusals.put(key, OLD_REQUEST_ID_REFUSAL);
@@ -180,10 +182,10 @@ final class WritePath {
     }
 
     /**
-     * Whether the state machine skipped a new write because it could not tell whether the write was a repeat. This happens if the write was
-     * overtaken in the log by too many later calls, or by a call from a higher incarnation of its replica.
+     * Whether the state machine skipped a new write because it could not tell whether the write was a duplicate. This happens if the write
+     * was overtaken in the log by too many later calls, or by a call from a higher incarnation of its replica.
      */
-    private static boolean wasSkippedAsPossibleRepeat(PendingCall write, Reply reply) {
+    private static boolean wasSkippedAsPossibleDuplicate(PendingCall write, Reply reply) {
         return write.isNew()
                 && reply instanceof Reply.Failed failed
                 && failed.problem().code() == ProblemCode.NO_LEADER;

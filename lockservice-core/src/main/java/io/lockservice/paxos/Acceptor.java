@@ -28,9 +28,10 @@ final class Acceptor {
     private static final long MAX_SLOTS_AHEAD = 100_000;
 
     /**
-     * Accepted values that are not known to be chosen yet may use this much memory, even if the limit of the {@link LogWindow} is smaller.
+     * The minimum memory budget for values that are accepted but not yet known to be chosen. It applies if the limit of the
+     * {@link LogWindow} is smaller.
      */
-    static final long LEAST_AHEAD_BYTES = 1 << 20;
+    static final long MIN_UNCHOSEN_BUDGET_BYTES = 1 << 20;
 
     /** The value of {@link #leaseHolder} after a restart, if the journal does not show which replica has the lease. */
     private static final int UNKNOWN_HOLDER = -1;
@@ -90,7 +91,7 @@ final class Acceptor {
     }
 
     /** Ends recovery. A lease of {@code earlierLeaseMs} that was granted before the restart may still be valid. */
-    void recovered(long earlierLeaseMs, long nowNanos) {
+    void finishRecovery(long earlierLeaseMs, long nowNanos) {
         if (promised.isAbove(journaledPromise)) {
             // The lease may belong to the proposer of the journaled promise, or to the proposer of the higher number.
             // Up to version 8, an acceptor could grant the lease to the latter without journaling a promise.
@@ -106,7 +107,7 @@ final class Acceptor {
     }
 
     /** Records that this replica was paused for {@code nanos}, which affects the length of the leases that it grants. */
-    void heldUp(long nanos) {
+    void recordPause(long nanos) {
         leaseLength.heldUp(nanos);
     }
 
@@ -131,12 +132,12 @@ final class Acceptor {
             return;
         }
         promise(number);
-        PaxosMessage.Promise answer = promiseFrom(number, prepare.fromSlot());
+        PaxosMessage.Promise answer = buildPromiseReply(number, prepare.fromSlot());
         host.whenDurable(() -> host.send(from, answer));
     }
 
     /** The reply to a {@code Prepare} whose number has just been promised. */
-    PaxosMessage.Promise promiseFrom(ProposalNumber number, long fromSlot) {
+    PaxosMessage.Promise buildPromiseReply(ProposalNumber number, long fromSlot) {
         List<LogEntry> accepted = log.acceptedFrom(fromSlot, settings.getInt(PAXOS_CHUNK_BYTES));
         long nextSlot =
                 accepted.isEmpty() ? 0 : accepted.get(accepted.size() - 1).slot() + 1;
@@ -195,20 +196,20 @@ final class Acceptor {
     }
 
     /** Accepts a proposal of the leader in this same replica. */
-    void acceptOwn(LogEntry entry, long nowNanos) {
+    void acceptOwnProposal(LogEntry entry, long nowNanos) {
         Check.that(entry.number().equals(promised), "a leader proposes under the number it was promised");
-        grantLease(entry.number(), nowNanos);
+        grantLeaseToSelf(entry.number(), nowNanos);
         Check.that(storeEntry(entry), "a leader's own slots are within reach");
     }
 
     /** Grants the lease to this replica itself, which leads under {@code number}. */
-    void grantLease(ProposalNumber number, long nowNanos) {
+    void grantLeaseToSelf(ProposalNumber number, long nowNanos) {
         grantLeaseTo(self, settings.get(PAXOS_LEASE_MS), nowNanos);
     }
 
     /**
-     * Grants the lease to {@code leader}. A running lease of that leader is never shortened, because the leader may not know of the later
-     * grant.
+     * Grants the lease to {@code leader}. If that leader already has a lease that ends later, that end stays: the leader may miss the new
+     * grant and still rely on the old one.
      */
     private void grantLeaseTo(int leader, long leaseMs, long nowNanos) {
         long endNanos = nowNanos + leaseMs * 1_000_000;
@@ -230,14 +231,14 @@ final class Acceptor {
     private boolean hasRoomFor(long slot) {
         return slot <= log.chosenSlot() + settings.getInt(PAXOS_PIPELINE_SLOTS)
                 || log.get(slot) != null
-                || log.aheadBytes() <= Math.max(log.boundBytes(), LEAST_AHEAD_BYTES);
+                || log.aheadBytes() <= Math.max(log.boundBytes(), MIN_UNCHOSEN_BUDGET_BYTES);
     }
 
     /**
      * Follows the sender as the leader and grants it the lease, unless a higher proposal number was promised. Returns whether it did.
      *
-     * <p>While a third replica still has the lease, the sender is followed only if it {@linkplain PaxosMessage.Heartbeat#knowsAllBefore
-     * knows all earlier slots}.
+     * <p>If another peer still holds this acceptor's lease, the sender may be an outdated leader. It is then followed only if it
+     * {@linkplain PaxosMessage.Heartbeat#knowsAllBefore knows all slots that were chosen before its term}.
      */
     private boolean adoptLeader(int from, ProposalNumber number, boolean knowsAllBefore, long nowNanos) {
         if (promised.isAbove(number)) {
@@ -255,7 +256,10 @@ final class Acceptor {
         return true;
     }
 
-    /** Stores the entry, unless its slot is chosen. Returns whether the entry may be acknowledged once it is durable. */
+    /**
+     * Stores the entry, unless its slot is already chosen or more than {@link #MAX_SLOTS_AHEAD} slots after the chosen prefix. Returns
+     * whether the entry may be acknowledged once it is durable.
+     */
     private boolean storeEntry(LogEntry entry) {
         if (entry.slot() <= log.chosenSlot()) {
             LogEntry chosen = log.get(entry.slot());

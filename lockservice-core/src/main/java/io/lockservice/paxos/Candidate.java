@@ -50,7 +50,7 @@ final class Candidate {
     long start() {
         while (proposer.isWaitingFor(self)) {
             long fromSlot = proposer.prepareFor(self).fromSlot();
-            proposer.promise(self, acceptor.promiseFrom(proposer.number(), fromSlot));
+            proposer.promise(self, acceptor.buildPromiseReply(proposer.number(), fromSlot));
         }
         askedNanos = prepareNanos;
         sendPrepares(prepareNanos);

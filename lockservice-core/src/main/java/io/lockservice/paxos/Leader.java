@@ -32,22 +32,22 @@ final class Leader {
     private static final class OpenSlot {
         final LogEntry entry;
         final Set<Integer> votes = new TreeSet<>();
-        final long sentNanos;
+        final long sentAtNanos;
 
         /** For each follower id, when this slot's value was last sent again. */
-        private final Map<Integer, Long> resentNanosByFollower = new TreeMap<>();
+        private final Map<Integer, Long> resentAtNanosByFollower = new TreeMap<>();
 
-        OpenSlot(LogEntry entry, long sentNanos) {
+        OpenSlot(LogEntry entry, long sentAtNanos) {
             this.entry = entry;
-            this.sentNanos = sentNanos;
+            this.sentAtNanos = sentAtNanos;
         }
 
         void markResent(int follower, long nowNanos) {
-            resentNanosByFollower.put(follower, nowNanos);
+            resentAtNanosByFollower.put(follower, nowNanos);
         }
 
         boolean isOlderThan(long nanos, int follower, long nowNanos) {
-            return nowNanos - resentNanosByFollower.getOrDefault(follower, sentNanos) >= nanos;
+            return nowNanos - resentAtNanosByFollower.getOrDefault(follower, sentAtNanos) >= nanos;
         }
     }
 
@@ -75,20 +75,20 @@ final class Leader {
     private final Followers followers;
     private final TreeMap<Long, OpenSlot> openSlots = new TreeMap<>();
     private final CommandQueue queue;
-    private final long electedNanos;
+    private final long electedAtNanos;
     private long chosenSlot;
     private long nextSlot;
     private boolean proposing;
-    private long lastProgressNanos;
-    private long lastHeartbeatNanos;
-    private long lastAnnouncedNanos;
+    private long lastCatchUpProgressAtNanos;
+    private long lastHeartbeatAtNanos;
+    private long lastAnnouncedAtNanos;
     private long lastAnnouncedSlot;
     private long slotToAnnounceAtOnce;
     private long openReconfigurationSlot;
     private long reconfiguredSlot;
     private @Nullable Configuration pendingConfiguration;
-    private boolean isChangeForced;
-    private long changeRequestedNanos;
+    private boolean isReconfigurationForced;
+    private long reconfigurationRequestedAtNanos;
 
     Leader(Membership membership, int self, Settings settings, PaxosHost host, Parts parts, long nowNanos) {
         this.membership = membership;
@@ -104,8 +104,8 @@ final class Leader {
                 settings.get(PAXOS_BATCH_BYTES),
                 new BatchDelay(settings.get(PAXOS_GATHER_MS)));
         this.chosenSlot = parts.chosenSlot();
-        this.electedNanos = nowNanos;
-        this.lastProgressNanos = nowNanos;
+        this.electedAtNanos = nowNanos;
+        this.lastCatchUpProgressAtNanos = nowNanos;
         this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);
         this.followers = new Followers(membership, self);
         updateFollowers(nowNanos);
@@ -157,8 +157,8 @@ final class Leader {
         }
         Check.that(membership.configuration().canBecome(next), "one voter changes at a time");
         pendingConfiguration = next;
-        isChangeForced = anyway;
-        changeRequestedNanos = nowNanos;
+        isReconfigurationForced = anyway;
+        reconfigurationRequestedAtNanos = nowNanos;
         sendHeartbeats(nowNanos);
         return true;
     }
@@ -183,10 +183,10 @@ final class Leader {
     }
 
     /**
-     * The parts that a leader works with.
+     * The Paxos roles of this replica, and the state with which a new leader starts.
      *
-     * @param sureNanos when this replica, as a candidate, first asked for promises. No other replica had replaced it by
-     *     then
+     * @param sureNanos when this replica, as a candidate, first asked for promises. It is certain that no later leader had been elected by
+     *     that instant
      */
     record Parts(Acceptor acceptor, Learner learner, Proposer proposer, long chosenSlot, long sureNanos) {}
 
@@ -214,7 +214,7 @@ final class Leader {
         }
         if (slot > chosenSlot) {
             chosenSlot = slot;
-            lastProgressNanos = nowNanos;
+            lastCatchUpProgressAtNanos = nowNanos;
         }
         if (slot < proposer.chosenSlot()) {
             return;
@@ -259,7 +259,7 @@ final class Leader {
                 lastAnnouncedSlot < chosenSlot && openSlots.isEmpty() && nanosUntilBatchDue(nowNanos) == 0;
         boolean isDue = hasUnannouncedSlots
                 && settings.get(PAXOS_ANNOUNCE_MS) < settings.get(PAXOS_HEARTBEAT_MS)
-                && nowNanos - lastAnnouncedNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000;
+                && nowNanos - lastAnnouncedAtNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000;
         if (isDue || lastAnnouncedSlot < slotToAnnounceAtOnce) {
             broadcastHeartbeat(PaxosMessage.NO_ROUND, nowNanos);
         }
@@ -278,7 +278,7 @@ final class Leader {
         Configuration next = pendingConfiguration;
         if (openReconfigurationSlot == 0
                 && next != null
-                && (isChangeForced || rounds.isAnsweredBy(next, changeRequestedNanos))) {
+                && (isReconfigurationForced || rounds.isAnsweredBy(next, reconfigurationRequestedAtNanos))) {
             if (isLogKnownToMajorityOf(next)) {
                 pendingConfiguration = null;
                 openSlot(Value.reconfigure(next), nowNanos);
@@ -305,7 +305,7 @@ final class Leader {
         PaxosMessage.Accept accept = acceptMessageFor(slot, rounds.at(nowNanos));
         if (lastAnnouncedSlot < chosenSlot) {
             // This Accept also tells the followers which slots are chosen, so they need no separate announcement.
-            lastAnnouncedNanos = nowNanos;
+            lastAnnouncedAtNanos = nowNanos;
             lastAnnouncedSlot = chosenSlot;
         }
         for (int id : followers.ids()) {
@@ -313,7 +313,7 @@ final class Leader {
                 host.send(id, accept);
             }
         }
-        acceptor.acceptOwn(entry, nowNanos);
+        acceptor.acceptOwnProposal(entry, nowNanos);
         host.whenDurable(() -> countVote(self, entry.slot()));
     }
 
@@ -380,16 +380,19 @@ final class Leader {
         }
     }
 
-    /** Sends heartbeats to all followers, and open slots again to those that respond. */
+    /**
+     * Does the periodic work: resends proposals whose votes are overdue, abandons a configuration change that has waited too long, and
+     * sends heartbeats if they are due.
+     */
     void tick(long nowNanos) {
         followers.tick(chosenSlot, Leadership.silentAfterMs(settings) * 1_000_000, nowNanos);
         queue.hurry();
         resendOpenSlots(nowNanos);
-        if (pendingConfiguration != null && nowNanos - changeRequestedNanos >= MAX_RECONFIGURE_WAIT_NANOS) {
+        if (pendingConfiguration != null && nowNanos - reconfigurationRequestedAtNanos >= MAX_RECONFIGURE_WAIT_NANOS) {
             pendingConfiguration = null;
         }
         // A pending configuration change depends on how far the followers are, so ask them at every check.
-        if (pendingConfiguration != null || nowNanos - lastHeartbeatNanos >= heartbeatMs() * 1_000_000) {
+        if (pendingConfiguration != null || nowNanos - lastHeartbeatAtNanos >= heartbeatMs() * 1_000_000) {
             sendHeartbeats(nowNanos);
         }
     }
@@ -399,10 +402,10 @@ final class Leader {
         if (!proposing || !openSlots.isEmpty() || !queue.isEmpty() || pendingConfiguration != null) {
             return 0;
         }
-        long beatInNanos = lastHeartbeatNanos + heartbeatMs() * 1_000_000 - nowNanos;
-        long cutOffInNanos = confirmedNanos() + settings.get(PAXOS_LEASE_MS) * 2_000_000 + 1 - nowNanos;
+        long beatInNanos = lastHeartbeatAtNanos + heartbeatMs() * 1_000_000 - nowNanos;
+        long cutOffInNanos = leadershipConfirmedAtNanos() + settings.get(PAXOS_LEASE_MS) * 2_000_000 + 1 - nowNanos;
         long tellInNanos = lastAnnouncedSlot < chosenSlot
-                ? lastAnnouncedNanos + settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000 - nowNanos
+                ? lastAnnouncedAtNanos + settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000 - nowNanos
                 : Long.MAX_VALUE;
         return Math.min(tellInNanos, Math.min(beatInNanos, cutOffInNanos));
     }
@@ -415,7 +418,7 @@ final class Leader {
         return Math.min(settings.get(PAXOS_HEARTBEAT_MS), followers.shortestLeaseMs() / 3);
     }
 
-    /** Repeats the values that followers have not accepted in time. */
+    /** Resends the proposals that followers have not accepted in time. */
     private void resendOpenSlots(long nowNanos) {
         for (OpenSlot slot : openSlots.values()) {
             List<Integer> late = followers.ids().stream()
@@ -433,8 +436,8 @@ final class Leader {
     }
 
     /**
-     * Whether a follower responds and should have accepted the value by now. A value that is probably still in flight is
-     * not late: on a slow network a full pipeline takes longer than the retransmission time, and repeats would add to that.
+     * Whether a follower responds and should have accepted the value by now. A value that is probably still in flight is not late: on a
+     * slow network a full pipeline takes longer than the retransmission time, and resending would slow the network further.
      */
     private boolean isVoteOverdue(OpenSlot slot, int follower, long nowNanos) {
         long retransmitNanos =
@@ -447,13 +450,13 @@ final class Leader {
 
     /** Sends a heartbeat to all followers now, and asks them for an answer. */
     void sendHeartbeats(long nowNanos) {
-        lastHeartbeatNanos = nowNanos;
-        acceptor.grantLease(number, nowNanos);
+        lastHeartbeatAtNanos = nowNanos;
+        acceptor.grantLeaseToSelf(number, nowNanos);
         broadcastHeartbeat(rounds.at(nowNanos), nowNanos);
     }
 
     private void broadcastHeartbeat(long round, long nowNanos) {
-        lastAnnouncedNanos = nowNanos;
+        lastAnnouncedAtNanos = nowNanos;
         lastAnnouncedSlot = chosenSlot;
         PaxosMessage.Heartbeat heartbeat = new PaxosMessage.Heartbeat(
                 number, round, chosenSlot, proposer.lastSlot(), rounds.unsureNanos(nowNanos) / 1_000_000);
@@ -461,12 +464,12 @@ final class Leader {
     }
 
     /** Whether this replica knows everything that was chosen before it became the leader. */
-    boolean knowsAllBefore() {
+    boolean knowsSlotsOfEarlierTerms() {
         return chosenSlot >= proposer.lastSlot();
     }
 
     /** The latest moment for which a majority has confirmed that this replica led. */
-    long confirmedNanos() {
+    long leadershipConfirmedAtNanos() {
         return rounds.confirmedNanos();
     }
 
@@ -476,7 +479,7 @@ final class Leader {
     }
 
     /** How long ago this replica was last certain that no other one can lead; 0 if it is certain now. */
-    long unsureNanos(long nowNanos) {
+    long nanosWithoutLease(long nowNanos) {
         return rounds.unsureNanos(nowNanos);
     }
 
@@ -486,7 +489,7 @@ final class Leader {
         sendHeartbeats(nowNanos);
     }
 
-    /** Whether no majority has responded for two leases, so that this leader should step down. */
+    /** Whether no majority has responded for two lease periods, so that this leader should step down. */
     boolean isCutOff(long nowNanos) {
         return nowNanos - rounds.confirmedNanos() > settings.get(PAXOS_LEASE_MS) * 2_000_000;
     }
@@ -495,12 +498,13 @@ final class Leader {
      * Whether this new leader still cannot propose, because it has tried for longer than a lease to learn a slot that an acceptor reported
      * as chosen.
      *
-     * <p>The acceptor may have restarted, and now know the slot only as accepted; a new phase 1 then finds the value. Or the link from the
-     * acceptor is slow, and the cell would have to wait for the whole missing log.
+     * <p>The leader should then resign. There are two causes. The acceptor may have restarted and forgotten that the slot is chosen, so
+     * that it takes a new phase 1 to find the value. Or the link from the acceptor is slow, so that the cell would be unavailable until the
+     * whole missing log has arrived.
      */
-    boolean isStuck(long nowNanos) {
+    boolean isStuckCatchingUp(long nowNanos) {
         return !proposing
-                && nowNanos - (host.lines().isBusy(proposer.mostAdvanced()) ? electedNanos : lastProgressNanos)
+                && nowNanos - (host.lines().isBusy(proposer.mostAdvanced()) ? electedAtNanos : lastCatchUpProgressAtNanos)
                         > settings.get(PAXOS_LEASE_MS) * 1_000_000;
     }
 
@@ -515,8 +519,11 @@ final class Leader {
         return followers.successor();
     }
 
-    /** Whether the oldest open slot lacks the vote of the {@link #successor}. That replica is then no faster than this one. */
-    boolean waitsForSuccessor() {
+    /**
+     * Whether the oldest open slot lacks the vote of the {@link #successor}. If so, a leader with a slow disk gains nothing by handing
+     * over, because the successor is slow too.
+     */
+    boolean isWaitingForSuccessorVote() {
         return !openSlots.isEmpty() && !openSlots.firstEntry().getValue().votes.contains(successor());
     }
 
@@ -525,8 +532,8 @@ final class Leader {
         return followers.canLead(replica, chosenSlot);
     }
 
-    /** Returns the last slot that every follower has reported. {@link Long#MAX_VALUE} if there are no followers. */
-    long slowestSlot() {
+    /** Returns the end of the shortest chosen prefix that the followers have reported. {@link Long#MAX_VALUE} if there are no followers. */
+    long slowestFollowerSlot() {
         return followers.slowestSlot();
     }
 

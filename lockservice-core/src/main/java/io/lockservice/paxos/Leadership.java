@@ -153,13 +153,13 @@ public final class Leadership {
     /** Does what is due at {@code nowNanos}. */
     void tick(long nowNanos) {
         if (leader != null) {
-            if (leader.isStuck(nowNanos)) {
+            if (leader.isStuckCatchingUp(nowNanos)) {
                 // Hand over to a replica that knows the slots that this leader lacks. Waiting for the lease to end is
                 // not enough: this replica could then win the next election too.
                 resign(leader.successor(), nowNanos);
             } else if (leader.isCutOff(nowNanos)) {
                 giveUp(nowNanos);
-            } else if ((isDiskBehind() || (isDiskSlow(nowNanos) && !leader.waitsForSuccessor()))
+            } else if ((isDiskBehind() || (isDiskSlow(nowNanos) && !leader.isWaitingForSuccessorVote()))
                     && leader.successor() != 0) {
                 resign(leader.successor(), nowNanos);
             } else {
@@ -173,7 +173,7 @@ public final class Leadership {
             probe(nowNanos);
         }
         known.expire(self, nowNanos);
-        log.keepForPeersAfter(leader == null ? Long.MAX_VALUE : leader.slowestSlot());
+        log.keepForPeersAfter(leader == null ? Long.MAX_VALUE : leader.slowestFollowerSlot());
     }
 
     /**
@@ -337,9 +337,9 @@ public final class Leadership {
         candidacy = null;
         election.postpone(settings.get(PAXOS_RETRANSMIT_MS), nowNanos);
         if (leader != null) {
-            known.ledUntil(leader.confirmedNanos());
-            if (leader.knowsAllBefore()) {
-                age.told(log.chosenSlot(), nowNanos - leader.unsureNanos(nowNanos), log.chosenSlot());
+            known.ledUntil(leader.leadershipConfirmedAtNanos());
+            if (leader.knowsSlotsOfEarlierTerms()) {
+                age.told(log.chosenSlot(), nowNanos - leader.nanosWithoutLease(nowNanos), log.chosenSlot());
             }
             leader.retire();
             leader = null;
@@ -468,7 +468,7 @@ public final class Leadership {
      * that arrived at that time must wait for this confirmation.
      */
     public boolean ledAt(long sinceNanos) {
-        return leader != null && leader.confirmedNanos() - sinceNanos >= 0;
+        return leader != null && leader.leadershipConfirmedAtNanos() - sinceNanos >= 0;
     }
 
     /** Asks the followers to confirm the leadership now instead of with the next heartbeat. */
@@ -499,8 +499,8 @@ public final class Leadership {
 
     /** Upper bound for the age of this replica's state in milliseconds, -1 if unknown. */
     public long stateAgeMs(long nowNanos) {
-        if (leader != null && leader.knowsAllBefore()) {
-            return leader.unsureNanos(nowNanos) / 1_000_000;
+        if (leader != null && leader.knowsSlotsOfEarlierTerms()) {
+            return leader.nanosWithoutLease(nowNanos) / 1_000_000;
         }
         age.chosen(log.chosenSlot());
         return age.ageMs(nowNanos);

@@ -129,7 +129,7 @@ public final class Paxos {
 
     /** Ends recovery. */
     public void start(long nowNanos) {
-        acceptor.recovered(earlierLeaseMs, nowNanos);
+        acceptor.finishRecovery(earlierLeaseMs, nowNanos);
         learner.recovered(nowNanos);
         leadership.start(nowNanos);
     }
@@ -237,7 +237,7 @@ public final class Paxos {
 
     /** This replica was paused for {@code nanos}, so it could not receive anything. */
     public void heldUp(long nanos) {
-        acceptor.heldUp(nanos);
+        acceptor.recordPause(nanos);
     }
 
     /** The time until something is due, if no message or command arrives before. */

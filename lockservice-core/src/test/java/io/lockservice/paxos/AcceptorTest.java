@@ -79,7 +79,7 @@ class AcceptorTest {
     @Test
     void afterARestartItPromisesNobodyElseForALease() {
         acceptor.recoverPromise(OF_1);
-        acceptor.recovered(1_000, 0);
+        acceptor.finishRecovery(1_000, 0);
         assertFalse(acceptor.mayPromiseTo(2, LEASE - 1));
         assertFalse(acceptor.mayPromiseTo(3, LEASE - 1));
         assertTrue(acceptor.mayPromiseTo(1, 0));
@@ -88,7 +88,7 @@ class AcceptorTest {
 
     @Test
     void anAcceptorThatNeverPromisedMayPromiseAtOnce() {
-        acceptor.recovered(1_000, 0);
+        acceptor.finishRecovery(1_000, 0);
         assertTrue(acceptor.mayPromiseTo(2, 0));
     }
 

@@ -187,7 +187,7 @@ class ElectionTest {
         ProposalNumber learned = new ProposalNumber(2, 3);
         Acceptor acceptor = new Acceptor(2, Settings.DEFAULT, cell.node(2), new LogWindow(1 << 20));
         acceptor.rejectBelow(learned);
-        acceptor.recovered(10_000, 0);
+        acceptor.finishRecovery(10_000, 0);
         assertTrue(acceptor.heartbeat(3, new PaxosMessage.Heartbeat(learned, 1, 0, 0, 0), 0));
         assertEquals(10_000 * MS, acceptor.leaseRemainingNanos(0));
     }

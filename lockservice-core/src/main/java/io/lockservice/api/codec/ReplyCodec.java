@@ -10,7 +10,7 @@ import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.List;
 
-/** Encodes replies and answers. Tags are part of the format: never reuse one. */
+/** Encodes and decodes a {@link Reply}, and the {@link Answer} that wraps one. Tags are part of the format: never reuse one. */
 public final class ReplyCodec {
     private static final int FORMAT = 1;
 
@@ -37,7 +37,7 @@ public final class ReplyCodec {
         return answer;
     }
 
-    /** Encodes a reply alone; the first byte is the format. */
+    /** Encodes a reply without an {@link Answer} around it; the first byte is the format. */
     public static byte[] encode(Reply reply) {
         WireWriter out = new WireWriter();
         encode(reply, out);

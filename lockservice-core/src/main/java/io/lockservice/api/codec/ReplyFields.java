@@ -14,7 +14,8 @@ final class ReplyFields {
 
     /**
      * Writes a {@link Reply.SessionDetail} or a {@link Reply.SessionPage}. A reply that includes principals has a separate tag, which older
-     * replicas do not know. They never get it, because only cells with strict ACLs record principals.
+     * replicas do not know. They never receive that tag: principals are recorded only with strict ACLs, which those replicas do not
+     * support.
      */
     static void writeSessionReply(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
@@ -47,8 +48,8 @@ final class ReplyFields {
     }
 
     /**
-     * Writes the paging data of a reply if {@code hasField} is true, and otherwise nothing. Older replicas do not know this field, but they
-     * never ask for the partial lists that need it.
+     * Writes the paging data of a reply if {@code hasField} is true, and otherwise nothing. Only replies to requests with a limit have this
+     * field. Older replicas cannot decode it, but they send no such requests.
      */
     private static void writePagingData(WireWriter out, Reply.@Nullable Part part, boolean hasField) {
         if (hasField) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** Defines the size limits of a reply, and estimates the size of its parts as JSON. All numbers are bytes. */
 public final class ReplySize {
     /**
-     * The size limit for one page of a list. The entry that reaches the limit is the last of its page. A transaction may always read at
-     * least this much.
+     * The size limit for one page of a list. The entry that reaches the limit is the last of its page. The limit on what a transaction may
+     * read is never lower than this.
      */
     public static final int PAGE_BYTES = 1 << 20;
 
@@ -33,7 +33,10 @@ public final class ReplySize {
 
     private ReplySize() {}
 
-    /** The refusal of a request whose reply would have {@code bytes}. {@code remedy} says what the client can do. */
+    /**
+     * Returns the problem for a request whose reply would be too large: {@code bytes} long, with a limit of {@code limitBytes}.
+     * {@code remedy} says what the client can do.
+     */
     public static Problem tooLarge(String what, long bytes, long limitBytes, String remedy) {
         return new Problem(
                 ProblemCode.CONTENT_TOO_LARGE,

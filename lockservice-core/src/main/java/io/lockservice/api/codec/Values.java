@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 /** Encodes and decodes the values in requests and replies. Tags are part of the format: never reuse one. */
 public final class Values {
     /** A flag in the type byte of an event: the encoded event includes its read ACL. Only cells with strict ACLs set it. */
-    private static final int HAS_ACL = 0x40;
+    private static final int EVENT_HAS_ACL = 0x40;
 
     /**
      * A flag in the type byte of an event: the encoded event includes its time, principal and client, see
      * {@link io.lockservice.wire.Feature#TIMES}.
      */
-    private static final int HAS_TIME = 0x20;
+    private static final int EVENT_HAS_TIME = 0x20;
 
     /**
      * A bit in the flags byte of an encoded stat: the node is ephemeral. Earlier releases know no other bit, and read the byte as a
@@ -36,8 +36,8 @@ public final class Values {
      */
     private static final int EPHEMERAL = 1;
 
-    private static final int HAS_TIMES = 2;
-    private static final int HAS_LEDGER = 4;
+    private static final int STAT_HAS_TIMES = 2;
+    private static final int STAT_HAS_LEDGER = 4;
 
     private Values() {}
 
@@ -186,8 +186,8 @@ public final class Values {
         out.text(stat.name());
         kind(out, stat.kind());
         out.tag((stat.ephemeral() ? EPHEMERAL : 0)
-                        | (stat.modifiedAt() == 0 ? 0 : HAS_TIMES)
-                        | (stat.ledger() == null ? 0 : HAS_LEDGER))
+                        | (stat.modifiedAt() == 0 ? 0 : STAT_HAS_TIMES)
+                        | (stat.ledger() == null ? 0 : STAT_HAS_LEDGER))
                 .optionalText(stat.owner());
         out.number(stat.instance()).number(stat.contentGeneration()).number(stat.lockGeneration());
         out.number(stat.aclGeneration()).number(stat.childGeneration()).fixed64(stat.checksum());
@@ -205,10 +205,10 @@ public final class Values {
         String name = in.text();
         NodeKind kind = kind(in);
         int bits = in.tag();
-        if (bits > (EPHEMERAL | HAS_TIMES | HAS_LEDGER)) {
+        if (bits > (EPHEMERAL | STAT_HAS_TIMES | STAT_HAS_LEDGER)) {
             throw Fields.unknown("form of a stat", bits);
         }
-        boolean hasTimes = (bits & HAS_TIMES) != 0;
+        boolean hasTimes = (bits & STAT_HAS_TIMES) != 0;
         Stat stat = new Stat(
                 name,
                 kind,
@@ -227,7 +227,7 @@ public final class Values {
                 hasTimes ? in.number() : 0,
                 hasTimes ? in.number() : 0,
                 hasTimes ? principal(in) : null,
-                (bits & HAS_LEDGER) == 0 ? null : LedgerFields.ledger(in));
+                (bits & STAT_HAS_LEDGER) == 0 ? null : LedgerFields.ledger(in));
         if (hasTimes && stat.modifiedAt() == 0) {
             throw new WireException("a stat that announces its times has none");
         }
@@ -258,7 +258,7 @@ public final class Values {
     /** Writes an event. */
     public static void event(WireWriter out, Event event) {
         out.number(event.revision()).number(event.index());
-        out.tag(tagOf(event.type()) | (event.readAcl() == null ? 0 : HAS_ACL) | (event.time() == 0 ? 0 : HAS_TIME));
+        out.tag(tagOf(event.type()) | (event.readAcl() == null ? 0 : EVENT_HAS_ACL) | (event.time() == 0 ? 0 : EVENT_HAS_TIME));
         out.optionalText(event.name());
         Fields.optional(out, event.stat(), Values::writeStat);
         out.optionalText(event.session()).number(event.token());
@@ -294,16 +294,16 @@ public final class Values {
         long revision = in.number();
         int index = in.smallNumber();
         int tag = in.tag();
-        boolean hasTime = (tag & HAS_TIME) != 0;
+        boolean hasTime = (tag & EVENT_HAS_TIME) != 0;
         return new Event(
                 revision,
                 index,
-                typeOf(tag & ~(HAS_ACL | HAS_TIME)),
+                typeOf(tag & ~(EVENT_HAS_ACL | EVENT_HAS_TIME)),
                 in.optionalText(),
                 Fields.optional(in, Values::readStat),
                 in.optionalText(),
                 in.number(),
-                (tag & HAS_ACL) == 0 ? null : in.text(),
+                (tag & EVENT_HAS_ACL) == 0 ? null : in.text(),
                 hasTime ? in.number() : 0,
                 hasTime ? principal(in) : null,
                 hasTime ? in.optionalText() : null);

@@ -9,14 +9,15 @@ import org.jspecify.annotations.Nullable;
  * One version of a file or directory, with the change that has made it. A deletion is a version without content.
  *
  * @param kind after a deletion, what the node was
- * @param revision the revision of the change. If the change is older than the history, this can be a later revision at which the file had
- *     this content
+ * @param revision the revision of the change. If the change was made before the cell kept the file's history, this can be a later revision
+ *     at which the file had this content
  * @param timeMs the time of the change, in milliseconds since 1970; 0 if unknown
  * @param principal who has made the change; null if unknown, or if the cell made it itself
  * @param length the length of the content, in bytes
  * @param checksum as in a stat
  * @param isCurrent whether this is the newest version of the name
- * @param hasPrevious whether the caller can read what the name held before, or that it did not exist
+ * @param hasPrevious whether the caller can look up the state before this change: the previous version, or the fact that the node did not
+ *     exist
  */
 public record FileVersion(
         Name name,

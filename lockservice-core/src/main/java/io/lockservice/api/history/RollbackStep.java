@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision the revision of the version that is restored; 0 if none is
  * @param current the version that the node must still have; null for a node that is created
- * @param content what a file gets; null in a step that is only listed
+ * @param content the content to write to a file; null if the step is not in the plan's first transaction
  */
 public record RollbackStep(
         Name name,

@@ -88,8 +88,8 @@ final class LockWrites {
     }
 
     /**
-     * Gives the lock back to the client whose session expired. The lock-delay only protects others from late requests
-     * of the old session, which this client knows about.
+     * Ends a lock-delay early, and grants the lock to its former holder, which now has a new session. The delay protects other clients from
+     * requests that the former holder still has in flight. That holder needs no such protection, because the requests are its own.
      */
     private Reply reclaim(Name name, Lock.Delay delay, Lock.Waiting newWaiter, Change change) {
         state.endDelay(name, delay, change);

@@ -1,4 +1,7 @@
-/** Executes the commands that change nodes, locks and sessions. A released command must keep its result, also the text of its refusals. */
+/**
+ * Executes the commands that change nodes, locks and sessions. Once a command is released, its result must never change, not even the text
+ * of a refusal: replicas of different versions must reach the same state.
+ */
 @NullMarked
 package io.lockservice.cell.write;
 

@@ -139,7 +139,7 @@ final class ModelMutantsTest {
                     new Mutant(
                             "a round from before a read confirms it",
                             "paxos/Leadership",
-                            " && leader.confirmedNanos() - sinceNanos >= 0",
+                            " && leader.leadershipConfirmedAtNanos() - sinceNanos >= 0",
                             "")),
             new Caught(
                     "leader.KeepAlivesTest",

@@ -64,9 +64,9 @@ final class Mutants {
                     "promises before it is durable",
                     "paxos/Acceptor",
                     """
-                    promiseFrom(number, prepare.fromSlot());
+                    buildPromiseReply(number, prepare.fromSlot());
                             host.whenDurable(() -> host.send(from, answer));""",
-                    "promiseFrom(number, prepare.fromSlot()); host.send(from, answer);"),
+                    "buildPromiseReply(number, prepare.fromSlot()); host.send(from, answer);"),
             new Mutant(
                     "a leader counts its own vote before it is durable",
                     "paxos/Leader",

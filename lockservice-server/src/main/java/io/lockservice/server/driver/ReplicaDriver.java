@@ -64,12 +64,13 @@ public final class ReplicaDriver implements ReplicaCalls {
     private static final long STALL_THRESHOLD_NANOS = 250_000_000;
 
     /**
-     * After a stall of the process, the driver only reads its sockets for a while, so that it executes no requests of clients that have
-     * disconnected. That phase lasts a tenth of the stall, but at least this long, and at most {@link #MAX_READ_AFTER_STALL_MS}.
+     * The minimum time by which the next step is delayed after a stall of the process. Meanwhile the event loop reads the sockets and
+     * detects which clients have disconnected, so that their requests are not executed. The delay is a tenth of the stall, up to
+     * {@link #MAX_STEP_DELAY_AFTER_STALL_MS}.
      */
-    private static final long MIN_READ_AFTER_STALL_MS = 20;
+    private static final long MIN_STEP_DELAY_AFTER_STALL_MS = 20;
 
-    private static final long MAX_READ_AFTER_STALL_MS = 200;
+    private static final long MAX_STEP_DELAY_AFTER_STALL_MS = 200;
 
     /** The replica warns if the times that the cell records are at least this far ahead of its own clock. */
     private static final long CLOCK_SKEW_WARNING_MS = 60_000;
@@ -113,14 +114,14 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private boolean isStarted;
     private boolean stepScheduled;
-    private boolean isReadingAfterStall;
-    private boolean clocksMovedApart;
-    private long lastStepNanos = System.nanoTime();
+    private boolean isStepDelayedAfterStall;
+    private boolean clockMayHaveJumped;
+    private long lastStepAtNanos = System.nanoTime();
     private boolean stopped;
     private long lastCallId;
-    private long fetchedBytes;
+    private long fetchedCheckpointBytes;
     private volatile boolean isInstallingCheckpoint;
-    private final CheckpointStorage.Incoming fetchListener = new Incoming();
+    private final CheckpointStorage.Incoming fetchListener = new CheckpointFetchListener();
     private final ClockComparison clocks = new ClockComparison(System::nanoTime, System::currentTimeMillis);
     private final Alarm stepAlarm;
     private long heapLimitBytes;
@@ -169,10 +170,10 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /** Passes the progress of fetching a peer's checkpoint to the replica. */
-    private final class Incoming implements CheckpointStorage.Incoming {
+    private final class CheckpointFetchListener implements CheckpointStorage.Incoming {
         @Override
         public void stored(CheckpointName name, long endOffset) {
-            fetchedBytes = endOffset;
+            fetchedCheckpointBytes = endOffset;
             addInput(new Input.ChunkStored(name, endOffset));
         }
 
@@ -233,7 +234,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         }
     }
 
-    /** Called on the event loop when everything up to {@code sequence} is durable. */
+    /** Called on the event loop when all journal records up to {@code sequence} are durable. */
     public void durable(long sequence) {
         addInput(new Input.Durable(sequence));
         if (sequence >= finalJournalSequence) {
@@ -367,7 +368,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         if (!checkpointWaits.isEmpty()) {
             checkpointWaits.serve(
                     new CheckpointWaits.Seen(
-                            status.revision(), status.cell().nodes(), replica.gatheredNodes(), fetchedBytes),
+                            status.revision(), status.cell().nodes(), replica.gatheredNodes(), fetchedCheckpointBytes),
                     clocks.nanos());
         }
     }
@@ -555,10 +556,10 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Whether to delay the iteration and read the sockets first, because this process was stalled. */
     private boolean shouldReadSocketsFirst() {
-        clocksMovedApart |= clocks.haveMovedApart();
-        boolean wasStalled = clocksMovedApart || clocks.nanos() - replica.dueNanos() >= STALL_THRESHOLD_NANOS;
-        isReadingAfterStall = wasStalled && !isReadingAfterStall;
-        return isReadingAfterStall;
+        clockMayHaveJumped |= clocks.haveMovedApart();
+        boolean wasStalled = clockMayHaveJumped || clocks.nanos() - replica.dueNanos() >= STALL_THRESHOLD_NANOS;
+        isStepDelayedAfterStall = wasStalled && !isStepDelayedAfterStall;
+        return isStepDelayedAfterStall;
     }
 
     /**
@@ -573,16 +574,16 @@ public final class ReplicaDriver implements ReplicaCalls {
                     input -> input instanceof Input.Called called && abandonedCallIds.remove(called.callId()));
         }
         List<Input> inputs = arrivedInputs;
-        if (!abandonedCallIds.isEmpty() || clocksMovedApart) {
+        if (!abandonedCallIds.isEmpty() || clockMayHaveJumped) {
             inputs = new ArrayList<>();
-            if (clocksMovedApart) {
+            if (clockMayHaveJumped) {
                 inputs.add(new Input.ClockJumped());
             }
             abandonedCallIds.stream().map(Input.Gone::new).forEach(inputs::add);
             inputs.addAll(arrivedInputs);
         }
         abandonedCallIds.clear();
-        clocksMovedApart = false;
+        clockMayHaveJumped = false;
         return inputs;
     }
 
@@ -594,8 +595,8 @@ public final class ReplicaDriver implements ReplicaCalls {
         }
         if (shouldReadSocketsFirst()) {
             stepScheduled = true;
-            long stallMs = (clocks.nanos() - lastStepNanos) / 1_000_000;
-            long listenMs = Math.min(MAX_READ_AFTER_STALL_MS, Math.max(MIN_READ_AFTER_STALL_MS, stallMs / 10));
+            long stallMs = (clocks.nanos() - lastStepAtNanos) / 1_000_000;
+            long listenMs = Math.min(MAX_STEP_DELAY_AFTER_STALL_MS, Math.max(MIN_STEP_DELAY_AFTER_STALL_MS, stallMs / 10));
             vertx.setTimer(
                     listenMs,
                     listened -> ClientSockets.awaitTurn(vertx)
@@ -603,7 +604,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             return;
         }
         try {
-            lastStepNanos = clocks.nanos();
+            lastStepAtNanos = clocks.nanos();
             updateHeapLimit();
             carryOut(stepReplica());
             stepAlarm.set(replica.dueNanos());
@@ -614,14 +615,17 @@ public final class ReplicaDriver implements ReplicaCalls {
             revisionWaits.reached(status.revision());
             serveCheckpointWaits();
         } catch (CommandFailed failed) {
-            failAfterLastRecords(failed);
+            failAfterFinalSync(failed);
         } catch (RuntimeException | Error broken) {
             fail(broken);
         }
     }
 
-    /** Stops at once, and reports the failure when {@link Replica#lastRecords} are durable. */
-    private void failAfterLastRecords(CommandFailed failed) {
+    /**
+     * Stops the replica because a command could not be applied. Reports the failure once the {@linkplain Replica#lastRecords final journal
+     * records} are durable, or after {@link #FINAL_SYNC_TIMEOUT_MS}.
+     */
+    private void failAfterFinalSync(CommandFailed failed) {
         try {
             List<Effect.Persist> last = replica.lastRecords();
             finalJournalSequence = last.get(last.size() - 1).sequence();

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * see {@link JournalCounters#queuedBytes()}.
  */
 public final class JournalWriter implements LogStore, AutoCloseable {
-    /** A batch takes no more records once it has this size. Without a limit, the callbacks could wait forever. */
+    /**
+     * A batch takes no more records once it has this size. Without a limit, a steady stream of records could keep the batch from ever being
+     * written.
+     */
     private static final long MAX_BATCH_BYTES = 4 << 20;
 
     private static final int MAX_WAITING_READS = 64;
@@ -58,7 +61,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
 
     private volatile boolean isWriterParked;
     private volatile boolean closing;
-    private volatile JournalCounters appended = new JournalCounters(0, 0, 0);
+    private volatile JournalCounters appendCounters = new JournalCounters(0, 0, 0);
 
     /**
      * One item of the writer's queue: records to append together or, if {@code dropSlot} is not 0, a request to call {@link Journal#drop}.
@@ -120,7 +123,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         enqueue(new Submission(records, upToSequence, bytes, 0));
     }
 
-    /** Calls {@link Journal#drop} after everything that was submitted before. */
+    /** Lets the journal delete its entries up to {@code slot} ({@link Journal#drop}), once all earlier submissions are written. */
     @Override
     public void drop(long slot) {
         if (!failed.get()) {
@@ -156,14 +159,14 @@ public final class JournalWriter implements LogStore, AutoCloseable {
 
     /** The current counters. Any thread may call this. */
     public JournalCounters counters() {
-        JournalCounters now = appended;
+        JournalCounters now = appendCounters;
         return new JournalCounters(now.records(), now.slowestAppendNanos(), queuedBytes.get());
     }
 
     /**
-     * Appends what was submitted before, runs its callbacks, and closes the journal. An append that waits for disk
-     * space is abandoned, which is safe because nothing in it was acknowledged. Blocks until all of this is done, so
-     * the thread that runs the callbacks must not call it if their executor waits for that thread.
+     * Appends what was submitted before, runs its callbacks, and closes the journal. An append that waits for disk space is abandoned,
+     * which is safe because nothing in it was acknowledged. Blocks until the writer's threads have ended. If the callback executor blocks
+     * until its thread has run a callback, calling this from that thread can deadlock.
      */
     @Override
     public void close() {
@@ -259,8 +262,8 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     }
 
     private void updateCounters(int records, long nanos) {
-        JournalCounters before = appended;
-        appended = new JournalCounters(before.records() + records, Math.max(before.slowestAppendNanos(), nanos), 0);
+        JournalCounters before = appendCounters;
+        appendCounters = new JournalCounters(before.records() + records, Math.max(before.slowestAppendNanos(), nanos), 0);
     }
 
     private void answerRead(long fromSlot, int maxBytes, Consumer<List<LogEntry>> answer) {
@@ -278,7 +281,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         callbacks.execute(() -> answer.accept(found));
     }
 
-    /** Logs each problem once, because the peer repeats its request. */
+    /** Logs a read error unless it equals the previous one. A lagging peer retries its read, which would flood the log. */
     private void logReadErrorOnce(RuntimeException damaged) {
         String finding = String.valueOf(damaged.getMessage());
         if (!finding.equals(lastReadError)) {
