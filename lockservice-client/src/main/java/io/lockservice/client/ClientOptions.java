@@ -216,7 +216,8 @@ public final class ClientOptions {
      * Maximum number of calls that wait at one replica at the same time, for example for locks; default 1,024. Keep-alives do
      * not count towards it: without a {@link #channel(boolean) channel}, they have a separate limit of the same size.
      *
-     * <p>Beyond the limit, a request still gets a free lock at once, but entering a lock's queue can take 20 s.
+     * <p>Beyond the limit, a request still gets a free lock at once, but entering a lock's queue can take 20 s. A channel carries at
+     * most 896 waiting calls, whatever this limit is.
      */
     public ClientOptions maxWaitingCalls(int value) {
         maxWaitingCalls = checkedConnectionLimit(value, "maxWaitingCalls");
@@ -268,9 +269,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Says to which trace the program's calls belong: {@code source} returns the header {@code traceparent} of W3C Trace Context,
-     * or null for none, which is the default. The client calls it on the thread that makes the call, so it must not block. The
-     * cell names the trace in its logs and problems, and shows it with each lock that was acquired in it.
+     * Sets the source of each call's header {@code traceparent} (W3C Trace Context). By default, or if the source returns null, none is
+     * sent. The source runs on the calling thread, and must not block. The cell shows the trace id in its log, in error replies, and with
+     * the holder of a lock.
      */
     public ClientOptions traceparentFrom(Supplier<@Nullable String> source) {
         traceparent = source;

@@ -505,7 +505,8 @@ public final class LockServiceClient implements AutoCloseable {
 
     /** Makes sure that the sessions' leases are checked no later than when {@link Loop#elapsedNanos} reaches {@code nanos}. */
     void scheduleLeaseCheck(long nanos) {
-        nextLeaseCheckAtNanos = sessions.size() == 1 || nanos - nextLeaseCheckAtNanos < 0 ? nanos : nextLeaseCheckAtNanos;
+        nextLeaseCheckAtNanos =
+                sessions.size() == 1 || nanos - nextLeaseCheckAtNanos < 0 ? nanos : nextLeaseCheckAtNanos;
     }
 
     /**
@@ -575,7 +576,8 @@ public final class LockServiceClient implements AutoCloseable {
                 .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
                 .setMaxEventLoopExecuteTime(BLOCKED_LOOP_WARNING_SECONDS)
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
-                .setAddressResolverOptions(
-                        new AddressResolverOptions().setCacheMaxTimeToLive(0).setHostsRefreshPeriod(HOSTS_FILE_REFRESH_MS)));
+                .setAddressResolverOptions(new AddressResolverOptions()
+                        .setCacheMaxTimeToLive(0)
+                        .setHostsRefreshPeriod(HOSTS_FILE_REFRESH_MS)));
     }
 }

@@ -177,7 +177,8 @@ public final class Session {
 
     /**
      * Whether a loss of the session's locks counts as noticed by the program, so that {@code HeldLock.close} does not throw. True if the
-     * program has closed the session, has a listener on it, or has got false from {@link #isSafe} at or after {@code sinceNanos}.
+     * program has closed the session or has a listener on it. Also true if its latest call of {@link #isSafe} returned false, at or after
+     * {@code sinceNanos}.
      *
      * @hidden
      */

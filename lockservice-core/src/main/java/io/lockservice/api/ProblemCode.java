@@ -273,7 +273,7 @@ public enum ProblemCode {
 
     /**
      * Whether a replica can give this refusal without putting the call into the replicated log. The refused attempt then did nothing. That
-     * says nothing about other attempts of the same call, because the replica has not looked up the idempotency key. One of them may have
+     * says nothing about other attempts of the same call. One of them may have
      * been executed, or may be executed later.
      */
     public boolean isBeforeLog() {

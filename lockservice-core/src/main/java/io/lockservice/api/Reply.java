@@ -32,7 +32,7 @@ public sealed interface Reply {
      *     if unknown
      */
     record KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events, long waitedMs) implements Reply {
-        /** A reply that does not say how long the keep-alive has waited. */
+        /** Creates a reply whose {@code waitedMs} is -1, which means unknown. */
         public KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events) {
             this(leaseMs, remainingMs, events, -1);
         }

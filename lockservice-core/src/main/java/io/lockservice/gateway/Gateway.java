@@ -283,8 +283,9 @@ public final class Gateway {
         long quietNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
         // Retry rarely if this replica leads: the call cannot get lost on a network, and is dropped only under
         // overload.
-        long retryDelayNanos =
-                leader == self ? quietNanos + MAX_RETRY_DELAY_NANOS : Math.min(quietNanos + call.retryDelayNanos, MAX_RETRY_DELAY_NANOS);
+        long retryDelayNanos = leader == self
+                ? quietNanos + MAX_RETRY_DELAY_NANOS
+                : Math.min(quietNanos + call.retryDelayNanos, MAX_RETRY_DELAY_NANOS);
         scheduleRetry(call, retryDelayNanos, nowNanos);
         long answeredBelow = openWrites.isEmpty() ? lastCallNumber + 1 : openWrites.firstKey();
         RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);

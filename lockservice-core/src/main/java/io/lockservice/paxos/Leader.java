@@ -504,7 +504,10 @@ final class Leader {
      */
     boolean isStuckCatchingUp(long nowNanos) {
         return !proposing
-                && nowNanos - (host.lines().isBusy(proposer.mostAdvanced()) ? electedAtNanos : lastCatchUpProgressAtNanos)
+                && nowNanos
+                                - (host.lines().isBusy(proposer.mostAdvanced())
+                                        ? electedAtNanos
+                                        : lastCatchUpProgressAtNanos)
                         > settings.get(PAXOS_LEASE_MS) * 1_000_000;
     }
 

@@ -170,7 +170,10 @@ public final class PermitRequest extends PendingLock {
     private void awaitSlot() {
         if (!isOver) {
             Waiting<Void> waiting = Waiting.in(
-                    session, semaphoreUse().nodes().slots(), "the wait for a permit of " + name, new FreeSlotCondition());
+                    session,
+                    semaphoreUse().nodes().slots(),
+                    "the wait for a permit of " + name,
+                    new FreeSlotCondition());
             freeSlotWait = waiting;
             waiting.future().onFailure(this::fail);
         }
@@ -283,7 +286,8 @@ public final class PermitRequest extends PendingLock {
 
         private Future<Boolean> tryTakeAnySlot(Iterator<String> free) {
             return free.hasNext()
-                    ? tryTakeSlot(free.next()).compose(over -> over ? Future.succeededFuture(true) : tryTakeAnySlot(free))
+                    ? tryTakeSlot(free.next())
+                            .compose(over -> over ? Future.succeededFuture(true) : tryTakeAnySlot(free))
                     : Future.succeededFuture(false);
         }
     }

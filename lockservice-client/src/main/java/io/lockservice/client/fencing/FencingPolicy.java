@@ -124,7 +124,8 @@ public final class FencingPolicy {
         if (confirmingClient == null) {
             return Future.succeededFuture(Optional.empty());
         }
-        return confirmingClient.call(LockApi.checkSequencer(sequencer))
+        return confirmingClient
+                .call(LockApi.checkSequencer(sequencer))
                 .future()
                 .map(FencingPolicy::problemIfInvalid)
                 .recover(failure -> Future.succeededFuture(Optional.of(problemOfFailedCheck(failure))));

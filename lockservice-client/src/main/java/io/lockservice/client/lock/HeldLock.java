@@ -282,7 +282,7 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * Returns a {@code lock-lost} exception if the lock was lost or its lease has run out. Returns null if the lock is certainly held, or
-     * if the program began to release it before any loss.
+     * if the program began to release it before any loss. A lock that the closing client has revoked also gives null.
      */
     @Nullable
     LockServiceException lossExceptionOrNull() {

@@ -383,7 +383,8 @@ public final class NameRegistry implements AutoCloseable {
                 .filter(each -> each.service().equals(service))
                 .forEach(each -> asked.put(each, each.changeCount()));
         // Also read the instances that are down or draining. Otherwise they would look deleted.
-        ServiceCache copy = cachesOfRegisteredServices.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
+        ServiceCache copy =
+                cachesOfRegisteredServices.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
         return copy.update(0).map(change -> {
             asked.forEach((each, changeCount) -> each.compareWithCell(changeCount, copy.instance(each.id())));
             return null;

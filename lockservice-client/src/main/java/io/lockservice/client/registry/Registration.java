@@ -37,9 +37,10 @@ import org.jspecify.annotations.Nullable;
  * request cannot overwrite a newer one.
  *
  * <p>The registry notices within 10 s that the entry was deleted, or taken by a program with the same client name. In the latter case it
- * waits until that entry is gone. If another client has the entry, or the instance is invalid, it retries with pauses of up to 5 s.
+ * waits until that entry is gone. If a client with another name has the entry, or the instance is invalid, the registry retries
+ * with pauses of up to 5 s.
  *
- * <p>If the cell refuses an updated {@link Instance}, for example because it is full, the registry still sends changes of the
+ * <p>If the cell refuses an updated {@link Instance}, for example over a quota, the registry still sends changes of the
  * {@link Health}. But it never reports an instance as up at an address that the instance has left. The caller's future completes only when
  * both the instance and its health are stored.
  *

@@ -210,7 +210,11 @@ public final class Service implements AutoCloseable {
         consecutiveFailures++;
         lastFailure = failure;
         client.retries()
-                .report(LOG, "could not update " + name + ", last updated " + ageMs() + " ms ago", failure, consecutiveFailures);
+                .report(
+                        LOG,
+                        "could not update " + name + ", last updated " + ageMs() + " ms ago",
+                        failure,
+                        consecutiveFailures);
         loop.after(backoff.delayMs(consecutiveFailures), this::poll);
     }
 

@@ -11,7 +11,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>If the cell does not answer, {@code extend} throws {@code LockException}, and {@code unlock} returns after 3 s while the client
  * retries the release. A late {@code unlock} never releases somebody else's lock. The {@code lockAtLeastFor} of an {@code extend} must not
- * exceed the {@code lockAtMostFor} with which the lock was acquired.
+ * exceed the {@code lockAtMostFor} with which the lock was acquired, nor a day.
  */
 public final class FencedSimpleLock extends AbstractSimpleLock {
     private final LockServiceLockProvider provider;
@@ -19,7 +19,10 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     private final long lockedOrExtendedAtNanos;
 
     FencedSimpleLock(
-            LockConfiguration configuration, LockServiceLockProvider provider, TimedHold hold, long lockedOrExtendedAtNanos) {
+            LockConfiguration configuration,
+            LockServiceLockProvider provider,
+            TimedHold hold,
+            long lockedOrExtendedAtNanos) {
         super(configuration);
         this.provider = provider;
         this.hold = hold;
@@ -53,7 +56,9 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
 
     @Override
     protected void doUnlock() {
-        provider.unlock(hold, lockedOrExtendedAtNanos + lockConfiguration.getLockAtLeastFor().toNanos());
+        provider.unlock(
+                hold,
+                lockedOrExtendedAtNanos + lockConfiguration.getLockAtLeastFor().toNanos());
     }
 
     @Override

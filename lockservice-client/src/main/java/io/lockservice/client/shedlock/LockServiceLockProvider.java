@@ -26,7 +26,8 @@ import net.javacrumbs.shedlock.support.LockException;
  * this program dies or its wall clock changes:
  *
  * <ul>
- *   <li><b>lockAtMostFor</b>: every lock has a session of its own, with this time as its lease. If its holder is paused, cut off or dead,
+ *   <li><b>lockAtMostFor</b>: every lock has a session of its own, with this time as its lease, but at most a day.
+ *       If its holder is paused, cut off or dead,
  *       the lock stays held, but only for this time. A running program releases the lock on time. Otherwise the cell may release it up to
  *       one second late, and a leader change can add up to 35 s.
  *   <li><b>lockAtLeastFor</b>: if a lock is unlocked earlier, the cell releases it when this time is over, even if the
@@ -155,8 +156,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Waits up to 1 s for the cell to release this program's previous hold of the lock. Completes at once if there is no such hold, or if
-     * its time is not over yet.
+     * If this program's previous hold of the lock is due for release, waits up to 1 s for that release. Otherwise completes at once.
      */
     private Future<Void> awaitPreviousHold(String name) {
         TimedHold last = holds.get(name);

@@ -135,7 +135,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /**
      * Reports the instance as draining, and waits for the cell.
      *
-     * @return false if the instance has never been up in the cell, so no client can have discovered it
+     * @return false if the instance is not registered, or its current registration was never stored as up
      */
     public boolean drain(LockServiceRegistration registration, String reason) {
         Entry entry;

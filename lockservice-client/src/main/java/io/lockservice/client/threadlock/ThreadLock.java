@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held. If the cell does not answer,
  * {@link #lock()} and {@link #lockInterruptibly()} throw one after the client's operation timeout. {@code tryLock} returns false instead,
- * after its timeout, or after 3 s if it has no timeout.
+ * after its timeout, or after 3 s if it has no positive timeout.
  *
  * <p>While the cell does not answer, a thread that is already in the lock's wait queue keeps waiting in {@code lock()}, and {@code tryLock}
  * with a timeout waits at least 100 ms. If a thread dies without unlocking, its lock stays held until the session ends or an operator

@@ -22,7 +22,8 @@ public record ServiceAddress(String service, @Nullable String tag, List<String> 
      * Whether {@link #host} must return the service's name, which is so from Vert.x 5.1 on. Vert.x 5.0 fills in the {@code Host} header
      * itself if the address has no host. The class {@code HttpClientConfig} tells the two apart, because 5.0 lacks it.
      */
-    private static final boolean VERTX_NEEDS_HOST_NAME = RequestOptions.class.getResource("HttpClientConfig.class") != null;
+    private static final boolean VERTX_NEEDS_HOST_NAME =
+            RequestOptions.class.getResource("HttpClientConfig.class") != null;
 
     /** A service address that has no host, so that TLS checks an instance's certificate against the instance's own address. */
     record WithoutHost(ServiceAddress address) implements Address {}

@@ -55,7 +55,8 @@ public final class WatchOptions {
         if (revision < 0) {
             throw new IllegalArgumentException("a revision is 0 or more, but this is " + revision);
         }
-        return new WatchOptions(isRecursive, hasContent, reportsUnknownEventTypes, revision, Checked.cellId(cellId), executor);
+        return new WatchOptions(
+                isRecursive, hasContent, reportsUnknownEventTypes, revision, Checked.cellId(cellId), executor);
     }
 
     /** Returns a copy whose events leave out the contents of files. */
@@ -68,7 +69,8 @@ public final class WatchOptions {
      * block. Tasks are never submitted from the event loop, so {@link Executor#execute} may block, or run the task directly.
      */
     public WatchOptions withExecutor(Executor value) {
-        return new WatchOptions(isRecursive, hasContent, reportsUnknownEventTypes, since, cellId, Objects.requireNonNull(value));
+        return new WatchOptions(
+                isRecursive, hasContent, reportsUnknownEventTypes, since, cellId, Objects.requireNonNull(value));
     }
 
     /**

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Defines the size limits of a reply, and estimates the size of its parts as JSON. All numbers are bytes. */
 public final class ReplySize {
     /**
-     * The size limit for one page of a list. The entry that reaches the limit is the last of its page. The limit on what a transaction may
+     * The size limit for one page of a list. A page may exceed it by one entry. The limit on what a transaction may
      * read is never lower than this.
      */
     public static final int PAGE_BYTES = 1 << 20;

@@ -258,7 +258,9 @@ public final class Values {
     /** Writes an event. */
     public static void event(WireWriter out, Event event) {
         out.number(event.revision()).number(event.index());
-        out.tag(tagOf(event.type()) | (event.readAcl() == null ? 0 : EVENT_HAS_ACL) | (event.time() == 0 ? 0 : EVENT_HAS_TIME));
+        out.tag(tagOf(event.type())
+                | (event.readAcl() == null ? 0 : EVENT_HAS_ACL)
+                | (event.time() == 0 ? 0 : EVENT_HAS_TIME));
         out.optionalText(event.name());
         Fields.optional(out, event.stat(), Values::writeStat);
         out.optionalText(event.session()).number(event.token());

@@ -596,7 +596,8 @@ public final class ReplicaDriver implements ReplicaCalls {
         if (shouldReadSocketsFirst()) {
             stepScheduled = true;
             long stallMs = (clocks.nanos() - lastStepAtNanos) / 1_000_000;
-            long listenMs = Math.min(MAX_STEP_DELAY_AFTER_STALL_MS, Math.max(MIN_STEP_DELAY_AFTER_STALL_MS, stallMs / 10));
+            long listenMs =
+                    Math.min(MAX_STEP_DELAY_AFTER_STALL_MS, Math.max(MIN_STEP_DELAY_AFTER_STALL_MS, stallMs / 10));
             vertx.setTimer(
                     listenMs,
                     listened -> ClientSockets.awaitTurn(vertx)

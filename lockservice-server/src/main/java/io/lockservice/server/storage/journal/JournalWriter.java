@@ -263,7 +263,8 @@ public final class JournalWriter implements LogStore, AutoCloseable {
 
     private void updateCounters(int records, long nanos) {
         JournalCounters before = appendCounters;
-        appendCounters = new JournalCounters(before.records() + records, Math.max(before.slowestAppendNanos(), nanos), 0);
+        appendCounters =
+                new JournalCounters(before.records() + records, Math.max(before.slowestAppendNanos(), nanos), 0);
     }
 
     private void answerRead(long fromSlot, int maxBytes, Consumer<List<LogEntry>> answer) {
