@@ -83,7 +83,7 @@ final class TracingTest extends ResourceTest {
                         case "target" -> "/v1/files/ls/paris/a";
                         case "headers" -> headers;
                         case "caller" -> server.everybody();
-                        case "bodyBytes", "line" -> 0L;
+                        case "bodyBytes", "orderingKey" -> 0L;
                         case "isOver" -> false;
                         default -> null;
                     };
