@@ -42,7 +42,7 @@ class ErrorsReferenceTest {
     private static String hasRun(ProblemCode code) {
         // These two can also end a write that is under way. Their advice says when.
         if (code == ProblemCode.SESSION_EXPIRED || code == ProblemCode.UNAUTHENTICATED) {
-            return "see the code";
+            return "it depends";
         }
         return code.mayHaveRun() ? "maybe" : code.isBeforeLog() ? "not this attempt" : "no";
     }
