@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The calls of {@link LockService} with futures. They never block, so an event loop may make them.
  *
- * <p>A future completes on a daemon thread of the client, where its stages may block. If you end the future yourself, with {@code cancel}
- * or {@code orTimeout} for example, that cancels the call, and the client closes a result that comes too late. A stage that you derive from
- * the future does not cancel the call. Neither does a {@code get} that times out, so limit a wait for a lock in the request. Every failure,
- * also of an invalid argument, comes through the future.
+ * <p>A future completes on a daemon thread of the client, where its stages may block. If you complete the future yourself, with
+ * {@code cancel} or {@code orTimeout} for example, the call is cancelled. If a result such as a {@link Hold} still arrives, the client
+ * closes it. Cancelling a derived stage does not cancel the call, and neither does a {@code get} that times out. To limit the wait for a
+ * lock, pass a duration to {@code requestLock}. Every failure, also of an invalid argument, comes through the future.
  *
  * <p>The calls that wait for a lock are named differently from their blocking forms, so that code which ignores the future is not mistaken
  * for code that waits.

@@ -3,14 +3,15 @@ package io.lockservice;
 import java.time.Duration;
 
 /**
- * One hold of a lock, from the grant to the release. It belongs to no thread. Thread-safe.
+ * An acquired lock, from its grant to its release. It belongs to no thread. Thread-safe.
  *
  * <p>The lock is lost if the client cannot renew its lease in time, or if an operator releases it. The client reports a missed renewal
  * before another program can get the lock, and a forced release only afterwards. A lock that is lost stays lost.
  *
  * <p>Close a lost lock too: the next holder may otherwise wait for up to a second more.
  *
- * <p>A pause can come between your check and your write. So send the {@link #token} with each write.
+ * <p>The process may be paused between {@link #isHeld} and a write, and lose the lock meanwhile. So send the {@link #token} with each
+ * write.
  */
 public interface Hold extends AutoCloseable {
     /** Returns the name of the lock, as it was requested. */
@@ -22,7 +23,10 @@ public interface Hold extends AutoCloseable {
      */
     long token();
 
-    /** Returns a text that proves this hold to the cell: see {@link WriteOption#fencedBy(String)}. Other programs can use it too. */
+    /**
+     * Returns the sequencer, an opaque string with which the cell can check that this lock is still held. Pass it to another program so
+     * that it can fence its writes with {@link WriteOption#fencedBy(String)}.
+     */
     String sequencer();
 
     /**

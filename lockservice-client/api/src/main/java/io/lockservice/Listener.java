@@ -1,7 +1,7 @@
 package io.lockservice;
 
 /**
- * Gets the current state of a file or a service. It may block, and call the client.
+ * A callback that receives the state of a watched file or service. It may block, and it may call the client.
  *
  * @param <T> the state
  */

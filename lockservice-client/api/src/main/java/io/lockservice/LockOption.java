@@ -18,8 +18,8 @@ public interface LockOption {
     }
 
     /**
-     * Keeps the lock from others for {@code delay}, at most a minute, after this holder's lease has ended. Use it for resources that cannot
-     * check tokens.
+     * Sets the lock-delay, at most a minute: if this holder's lease expires, nobody else gets the lock for that long. This gives the
+     * holder's requests in flight time to finish. Use it for resources that cannot check fencing tokens.
      */
     static LockOption lockDelay(Duration delay) {
         return new Options.LockDelay(delay);

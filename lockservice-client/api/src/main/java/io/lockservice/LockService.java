@@ -179,7 +179,7 @@ public interface LockService extends AutoCloseable {
     void close();
 
     /**
-     * The settings of a client. Where a setting names an environment variable, that is its default. A system property such as
+     * The settings of a client. Some settings take their default from an environment variable. A system property such as
      * {@code lockservice.urls} overrides the variable. Not thread-safe.
      */
     final class Builder {

@@ -115,8 +115,8 @@ public final class ClientOptions {
      * one needs a new {@link #channel(boolean) channel}. If it throws, the former token is used.
      *
      * <p>If a token from here or from a file expires, a call waits for the next one until its deadline, and then fails with
-     * {@code unauthenticated}. Keep-alives, watches and unlimited waits keep trying. A waiter loses its place in a lock's queue if
-     * the token is more than a second late.
+     * {@code unauthenticated}. Keep-alives, watches and unlimited waits keep trying. A request that waits for a lock loses its place in the
+     * queue if the new token arrives more than a second late.
      */
     public ClientOptions bearerTokenFrom(Supplier<@Nullable String> source) {
         token = BearerToken.from(source);
@@ -204,8 +204,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Maximum number of HTTP connections to one replica for calls that do not wait; default 16. Not used by calls that share a
-     * {@link #channel(boolean) channel}.
+     * Maximum number of HTTP connections to one replica for ordinary calls, as opposed to long polls; default 16. Not used by calls that
+     * share a {@link #channel(boolean) channel}.
      */
     public ClientOptions maxConnections(int value) {
         maxConnections = checkedConnectionLimit(value, "maxConnections");
@@ -213,8 +213,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Maximum number of calls that wait at one replica at the same time, for example for locks; default 1,024. Keep-alives do
-     * not count towards it: without a {@link #channel(boolean) channel}, they have a separate limit of the same size.
+     * Maximum number of concurrent waiting calls (long polls, for example for locks) to one replica; default 1,024. Keep-alives do not
+     * count towards it: without a {@link #channel(boolean) channel}, they have a separate limit of the same size.
      *
      * <p>Beyond the limit, a request still gets a free lock at once, but entering a lock's queue can take 20 s. A channel carries at
      * most 896 waiting calls, whatever this limit is.

@@ -62,13 +62,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe, such as an election, is being
  * closed, the locks stay until the leases end. The client's threads, and those that its callbacks start, are daemon threads. Before it
  * exits, the JVM still waits up to 10 s for each {@code close()} that continues in the background, and for a leader's {@code revoked}
- * callback. An unbroken series of such calls keeps the JVM running until you close the client.
+ * callback. If such calls follow each other without a gap, the JVM keeps running until you close the client.
  */
 public final class LockServiceClient implements AutoCloseable {
     /** How often an idle client wakes up to check its leases, which may have run out while the machine was suspended. */
     private static final long SUSPEND_CHECK_INTERVAL_MS = 250;
 
-    /** The most calls that can wait on one channel, even if the options allow more. */
+    /** The maximum number of concurrent long polls on one WebSocket channel, even if the options allow more. */
     private static final int MAX_WAITS_PER_CHANNEL = 896;
 
     private static final int IDEMPOTENCY_PREFIX_BYTES = 12;
@@ -94,7 +94,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final Set<Future<Session>> openingSessions = new LinkedHashSet<>();
     private final Set<Future<Void>> closingSessions = new LinkedHashSet<>();
-    private final Set<Supplier<Future<Void>>> closers = new LinkedHashSet<>();
+    private final Set<Supplier<Future<Void>>> closeHooks = new LinkedHashSet<>();
     private final Map<Class<?>, Object> recipes = new ConcurrentHashMap<>();
     private volatile @Nullable Renewal credentialRenewal;
     private long epoch = -1;
@@ -135,7 +135,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Creates a client that starts sooner, for {@code lockctl}: it has no event loop of Vert.x, no channels, and no limit of connections.
+     * Creates a lightweight client for {@code lockctl}. It starts faster, because it uses plain sockets instead of a Vert.x event loop and
+     * WebSocket channels. It does not limit its connections.
      *
      * @hidden
      */
@@ -184,7 +185,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Opens a session and keeps it alive. The client measures the first lease from just before it first sends the request.
+     * Opens a session and keeps it alive. The client measures the initial lease from just before its first attempt, so the lease ends in
+     * the client before it ends in the cell.
      *
      * @return the open session. Fails with a {@link LockServiceException}, or an {@link IllegalStateException} if this client
      *     is closed
@@ -246,7 +248,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Same as {@link #begin}, for a typed call.
+     * Sends {@code call} like {@link #begin(Operation)}, and decodes the reply into the call's result type.
      *
      * @hidden
      */
@@ -299,7 +301,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * The shared logic of {@code close()} for recipes.
+     * Returns the helper with which recipes implement {@code close()}: it starts their shutdown, and waits for it if the calling thread may
+     * block.
      *
      * @hidden
      */
@@ -308,8 +311,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Returns the sequencers of the fenced calls that the cell has refused. After such a refusal the program has noticed that the lock is
-     * lost, so {@code HeldLock.close} does not throw.
+     * Returns the record of the sequencers whose fenced calls the cell has refused. {@code HeldLock.close} consults it: that method throws
+     * only for a loss that the program has not noticed, and a refused call counts as noticing.
      *
      * @hidden
      */
@@ -344,14 +347,14 @@ public final class LockServiceClient implements AutoCloseable {
         return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
     }
 
-    /** Adds an action to run when this client is closed, before its sessions are closed, so that a recipe can stop in order. */
+    /** Adds an action to run when this client is closed, before its sessions are closed, so that a recipe can shut down cleanly. */
     public void addCloser(Supplier<Future<Void>> closer) {
-        loop.execute(() -> closers.add(closer));
+        loop.execute(() -> closeHooks.add(closer));
     }
 
     /** Removes an action that {@link #addCloser} added. */
     public void removeCloser(Supplier<Future<Void>> closer) {
-        loop.execute(() -> closers.remove(closer));
+        loop.execute(() -> closeHooks.remove(closer));
     }
 
     /**
@@ -385,9 +388,9 @@ public final class LockServiceClient implements AutoCloseable {
             return first.future();
         }
         closing.clientIsClosedBy(Thread.currentThread());
-        // Passing the promise itself would need a type of Vert.x 5. Under Vert.x 4, this class would then fail to load
-        // before it could report the wrong version.
-        loop.execute(() -> closeInOrder().onComplete(newPromise::handle));
+        // Pass a method reference, because the overload that takes a promise needs a type that only Vert.x 5 has. Under
+        // Vert.x 4, this class would fail to load before it could report the unsupported version.
+        loop.execute(() -> closeGracefully().onComplete(newPromise::handle));
         return newPromise.future();
     }
 
@@ -402,10 +405,10 @@ public final class LockServiceClient implements AutoCloseable {
         }
     }
 
-    private Future<Void> closeInOrder() {
+    private Future<Void> closeGracefully() {
         return Future.succeededFuture().compose(begun -> {
             closed = true;
-            Future<?> first = Future.join(List.copyOf(closers).stream()
+            Future<?> first = Future.join(List.copyOf(closeHooks).stream()
                     .map(closer -> UserCode.future(closer::get))
                     .toList());
             long leftMs = 0;

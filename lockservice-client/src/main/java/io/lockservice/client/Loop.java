@@ -112,8 +112,8 @@ public interface Loop {
     }
 
     /**
-     * Same as {@link #execute}, for a task that processes a reply of the cell. The program's handlers for that reply may run before this
-     * method returns.
+     * Runs {@code task}, which processes a reply of the cell, on the loop like {@link #execute}. If the task completes a call, the handlers
+     * of that call's future may run before this method returns.
      *
      * @hidden
      */

@@ -55,7 +55,7 @@ public record Operation(
      * @param attemptMs how long one replica has to answer, in addition to {@code waitMs}
      * @param waitMs how long the cell may wait before it answers
      * @param maxBackoffMs the longest pause between two attempts
-     * @param lane the connections to use
+     * @param lane the connection pool to use: for ordinary calls, long polls or keep-alives
      * @param once whether the operation is not retried
      * @param firstSentNanos if this repeats an earlier write, when that was first sent, by {@link Loop#elapsedNanos}; else null
      */
@@ -118,7 +118,10 @@ public record Operation(
         return of(HttpMethod.DELETE, path, true);
     }
 
-    /** Checks whether a sequencer is valid. The answer has {@code valid}, and {@code reason} if it is not. */
+    /**
+     * Creates a read that checks whether a sequencer is valid, that is, whether its lock is still held. The answer has {@code valid}, and
+     * {@code reason} if it is not.
+     */
     public static Operation checkSequencer(String sequencer) {
         return query(Paths.SEQUENCER_CHECK).json(new JsonObject().put("sequencer", sequencer));
     }

@@ -17,20 +17,20 @@ public final class Pending<T> {
     private final Runnable cancel;
 
     /**
-     * Cancels the call when its caller stops waiting. Unlike {@link #cancel}, it also passes a late result to the action of
-     * {@link #undoneBy}.
+     * Runs when the caller stops waiting, for example after an interrupt. It cancels the call. If {@link #undoneBy} was used, it also
+     * releases a result that still arrives, such as a lock.
      */
-    private final Runnable abandon;
+    private final Runnable cancelAndUndo;
 
     /** Wraps the future of a call, and the action that cancels the call. That action may run on any thread and at any time. */
     public Pending(Future<T> future, Runnable cancel) {
         this(future, cancel, cancel);
     }
 
-    private Pending(Future<T> future, Runnable cancel, Runnable abandon) {
+    private Pending(Future<T> future, Runnable cancel, Runnable cancelAndUndo) {
         this.future = future;
         this.cancel = cancel;
-        this.abandon = abandon;
+        this.cancelAndUndo = cancelAndUndo;
     }
 
     /** A call that has succeeded already. */
@@ -63,7 +63,7 @@ public final class Pending<T> {
             return future.await();
         } catch (Exception e) {
             // Cancel the call. This does nothing if the call itself has failed.
-            abandon.run();
+            cancelAndUndo.run();
             // Vert.x throws InterruptedException without declaring it.
             if (e instanceof InterruptedException interrupted) {
                 throw interrupted;
@@ -73,8 +73,8 @@ public final class Pending<T> {
     }
 
     /**
-     * The result as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
-     * call is cancelled.
+     * Returns the result as a {@link CompletableFuture}. If the program completes that future itself, by {@code cancel} or
+     * {@code orTimeout} for example, the call is cancelled.
      *
      * <p>Stages derived from it do not cancel the call.
      */
@@ -83,7 +83,7 @@ public final class Pending<T> {
         future.onComplete(result::complete, result::completeExceptionally);
         CompletableFuture<T> unused = result.whenComplete((value, failure) -> {
             if (failure != null || !future.succeeded() || !Objects.equals(value, future.result())) {
-                abandon.run();
+                cancelAndUndo.run();
             }
         });
         return result;
@@ -99,7 +99,7 @@ public final class Pending<T> {
 
     /** Returns a view of this call whose result is converted by {@code converter}. */
     public <R> Pending<R> map(Function<T, R> converter) {
-        return new Pending<>(future.map(converter), cancel, abandon);
+        return new Pending<>(future.map(converter), cancel, cancelAndUndo);
     }
 
     /**

@@ -71,9 +71,9 @@ public final class Session {
 
     private Loop.@Nullable Timer stateTimer;
     private long stateTimerFiresAtNanos;
-    private volatile @Nullable Long lingersUntilNanos;
+    private volatile @Nullable Long earliestCloseAtNanos;
     private volatile boolean isClosedByProgram;
-    private final Set<SessionListener> listenersOfProgram = ConcurrentHashMap.newKeySet();
+    private final Set<SessionListener> applicationListeners = ConcurrentHashMap.newKeySet();
 
     /** The {@link Loop#nanoTime} at which {@link #isSafe} last returned false; null if it never has, or has returned true since. */
     private volatile @Nullable Long reportedUnsafeAtNanos;
@@ -100,7 +100,7 @@ public final class Session {
         this.calls = new SessionCalls(client.failover(), id, this::state, this::endIfExpired);
         this.lease =
                 new Lease(Lease.endNanos(firstSentNanos, leaseMs, driftPercent), loop.sleptNanos(), options.graceMs());
-        this.keepAlives = new KeepAlives(client.failover(), id, leaseMs, lease, driftPercent, new Answers());
+        this.keepAlives = new KeepAlives(client.failover(), id, leaseMs, lease, driftPercent, new KeepAliveHandler());
         keepAlives.holdsUpWriters(cacheLimits != null);
     }
 
@@ -127,7 +127,10 @@ public final class Session {
         EXPIRED
     }
 
-    /** Called on the loop before the session sends an operation, and again with the outcome. */
+    /**
+     * A hook that the session calls on the client's loop before it sends an operation, and again with the outcome. The cache uses it to
+     * track the session's own writes.
+     */
     public interface WriteGuard {
         /**
          * Called before {@code operation} is sent.
@@ -176,15 +179,15 @@ public final class Session {
     }
 
     /**
-     * Whether a loss of the session's locks counts as noticed by the program, so that {@code HeldLock.close} does not throw. True if the
-     * program has closed the session or has a listener on it. Also true if its latest call of {@link #isSafe} returned false, at or after
-     * {@code sinceNanos}.
+     * Whether the program is assumed to have noticed a loss of the session's locks. {@code HeldLock.close} throws only for a loss that the
+     * program has not noticed. True if the program has closed the session or has a listener on it. Also true if its latest call of
+     * {@link #isSafe} returned false, at or after {@code sinceNanos}.
      *
      * @hidden
      */
     public boolean isLossKnown(long sinceNanos) {
         Long toldNanos = reportedUnsafeAtNanos;
-        return isClosedByProgram || !listenersOfProgram.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
+        return isClosedByProgram || !applicationListeners.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
     }
 
     /** How long {@link #isSafe()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
@@ -199,7 +202,7 @@ public final class Session {
 
     /** Adds a listener. If the session has already ended, only {@link SessionListener#expired} is called, at once. */
     public void addListener(SessionListener listener) {
-        listenersOfProgram.add(listener);
+        applicationListeners.add(listener);
         addOwnListener(listener);
     }
 
@@ -221,10 +224,10 @@ public final class Session {
 
     /** Removes a listener. */
     public void removeListener(SessionListener listener) {
-        // HeldLock.close throws only for a loss that the program has not noticed. If the session is not safe, the
-        // program has noticed through this listener, so keep the listener on record for isLossKnown.
+        // If the session is in jeopardy or has expired, this listener tells the program so. Keep it in the set then, or
+        // HeldLock.close would throw as if the program had never noticed the loss (see isLossKnown).
         if (state() == State.SAFE) {
-            listenersOfProgram.remove(listener);
+            applicationListeners.remove(listener);
         }
         loop.execute(() -> listeners.remove(listener));
     }
@@ -254,7 +257,7 @@ public final class Session {
     }
 
     /**
-     * Same as {@link #begin}, for a typed call.
+     * Sends {@code call} like {@link #begin(Operation)}, and decodes the reply into the call's result type.
      *
      * @hidden
      */
@@ -277,10 +280,11 @@ public final class Session {
      * session has them open. Stop using what the locks protect before this call. The listeners are called when the cell has
      * answered, or after a second.
      *
-     * @return completes when the cell has ended the session. Fails if it has not by the deadline of a call; the client then retries until the session has ended with its lease
+     * @return completes when the cell has ended the session. Fails if the cell has not confirmed that within the operation timeout; the
+     *     client then retries until the session has expired
      */
     public Future<Void> shutdown() {
-        return loop.call(this::closeInOrder);
+        return loop.call(this::closeGracefully);
     }
 
     /**
@@ -291,11 +295,11 @@ public final class Session {
      */
     public Future<Void> close() {
         Future<Void> shutdownResult = shutdown();
-        client.closing().close("session " + clientName, this::closeInOrder);
+        client.closing().close("session " + clientName, this::closeGracefully);
         return shutdownResult;
     }
 
-    private Future<Void> closeInOrder() {
+    private Future<Void> closeGracefully() {
         if (endReason == null) {
             SessionExpiredException cause =
                     new SessionExpiredException(SessionExpiredException.CLOSED, "this program closed session " + id);
@@ -304,7 +308,7 @@ public final class Session {
             isClosedByProgram = true;
             markEnded(cause);
             client.trackClosingSession(closeResult);
-            Future<Void> ended = hasUnfinishedWork() ? warnOfUnfinishedWork() : endInTheCell();
+            Future<Void> ended = hasUnfinishedWork() ? warnOfUnfinishedWork() : sendCloseRequest();
             // Call the listeners only after the request to the cell, because a listener may hang or end the process.
             loop.within(CLOSE_NOTIFY_TIMEOUT_MS, ended).onComplete(ignored -> {
                 notifyEnded(cause);
@@ -351,8 +355,8 @@ public final class Session {
         return Future.succeededFuture();
     }
 
-    private Future<Void> endInTheCell() {
-        Long notBeforeNanos = lingersUntilNanos;
+    private Future<Void> sendCloseRequest() {
+        Long notBeforeNanos = earliestCloseAtNanos;
         long afterMs = notBeforeNanos == null ? 0 : Loop.ceilMs(notBeforeNanos - loop.elapsedNanos());
         long lastNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(leaseMs + graceMs);
         return client.retries()
@@ -373,7 +377,7 @@ public final class Session {
      * @hidden
      */
     public void lingerUntil(long nanos) {
-        lingersUntilNanos = nanos;
+        earliestCloseAtNanos = nanos;
     }
 
     /**
@@ -415,7 +419,7 @@ public final class Session {
         }
     }
 
-    private final class Answers implements KeepAlives.Answers {
+    private final class KeepAliveHandler implements KeepAlives.Answers {
         @Override
         public void renewed(long endNanos) {
             checkLease();
@@ -461,7 +465,7 @@ public final class Session {
             end(new SessionExpiredException(
                     SessionExpiredException.EXPIRED,
                     "no keep-alive of session " + id + " was answered before its lease and the grace period ended"
-                            + whyNotRenewed()));
+                            + describeRenewalFailure()));
         } else if (reportedState == State.JEOPARDY && now == State.SAFE) {
             reportedState = State.SAFE;
             client.scheduleLeaseCheck(lease.endNanos());
@@ -471,7 +475,7 @@ public final class Session {
         scheduleStateTimer();
     }
 
-    private String whyNotRenewed() {
+    private String describeRenewalFailure() {
         String identity = client.retries().becauseOfIdentity();
         return lastKeepAliveFailure == null || !identity.isEmpty()
                 ? identity

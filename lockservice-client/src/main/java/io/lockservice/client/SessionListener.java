@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SessionListener {
     /**
-     * An event that the cell sent with a keep-alive: one that a handle asked for, {@code lock-acquired}, {@code lock-lost},
-     * {@code invalidate}, {@code leader-changed} or {@code events-dropped}. It is acknowledged after all listeners were called.
-     * Fields that do not apply to the type are empty, 0 or null.
+     * An event that the cell sent with a keep-alive: either a node event to which an open handle has subscribed, or one of
+     * {@code lock-acquired}, {@code lock-lost}, {@code invalidate}, {@code leader-changed} or {@code events-dropped}. It is acknowledged
+     * after all listeners were called. Fields that do not apply to the type are empty, 0 or null.
      *
      * @param seq grows with each event of the session, possibly with gaps
      * @param type as in {@code docs/using/http-locks.md}, "Session events"
@@ -76,7 +76,7 @@ public interface SessionListener {
             this(seq, type, name, revision, stat, session, token, reason, epoch, count, null);
         }
 
-        /** An event with only a name. */
+        /** Creates an event with only a sequence number, a type and the name of a node. */
         public Event(long seq, String type, String name) {
             this(seq, type, name, 0, null, "", 0, "", 0, 0);
         }

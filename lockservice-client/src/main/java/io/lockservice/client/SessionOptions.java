@@ -108,9 +108,9 @@ public record SessionOptions(
      * <p>The cell tracks at most 10,000 cached entries per session, and further reads are not cached. An entry that the client has evicted
      * counts towards that limit until its node changes.
      *
-     * <p>A session does not cache a node that it is changing or whose lock it waits for, nor the directories above. If that call is
-     * cancelled or its outcome is unknown, the node stays uncached until {@link Operation#settling} finds the outcome, or else for the rest
-     * of the session.
+     * <p>A session does not cache a node that it is changing or whose lock it waits for, nor the directories above. If the write or lock
+     * request is cancelled or its outcome is unknown, the node stays uncached until {@link Operation#settling} finds the outcome, or else
+     * for the rest of the session.
      */
     public SessionOptions withCache() {
         return withCache(DEFAULT_CACHE_LIMITS);

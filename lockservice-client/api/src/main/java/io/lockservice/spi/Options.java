@@ -9,8 +9,10 @@ import java.time.Duration;
 public final class Options {
     private Options() {}
 
+    /** Requests a shared lock instead of an exclusive one. */
     public record Shared() implements LockOption {}
 
+    /** Attaches a text to a held lock, for other programs to see. */
     public record Note(String text) implements LockOption {}
 
     public record LockDelay(Duration delay) implements LockOption {}
@@ -19,9 +21,11 @@ public final class Options {
 
     public record IfMissing() implements WriteOption {}
 
+    /** Allows a write only while the lock that {@code sequencer} identifies is held. */
     public record FencedBy(String sequencer) implements WriteOption {}
 
     public record Ephemeral() implements WriteOption {}
 
+    /** Retries the write that threw {@code failure}, without executing it twice. */
     public record Repeating(UnknownOutcomeException failure) implements WriteOption {}
 }

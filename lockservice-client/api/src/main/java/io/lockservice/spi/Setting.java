@@ -16,10 +16,15 @@ public enum Setting {
     BEARER_TOKEN("lockservice.bearer-token", "LOCKSERVICE_BEARER_TOKEN"),
     /** A file with the token. The client reads it again when it changes. */
     BEARER_TOKEN_FILE("lockservice.bearer-token-file", "LOCKSERVICE_BEARER_TOKEN_FILE"),
+    /** Whether the client learns the other replicas from the cell, and calls the leader directly. */
     DISCOVER_REPLICAS("lockservice.client.follow-leader", ""),
+    /** The client name that others see beside this program's locks. */
     NAME("", ""),
+    /** How long the cell keeps the locks and registrations of a program that has stopped renewing them. */
     LEASE("", ""),
+    /** How long a call tries to reach the cell. */
     TIMEOUT("", ""),
+    /** The percentage by which the client shortens a lease to allow for clock drift. */
     DRIFT_PERCENT("", "");
 
     private final String property;

@@ -113,8 +113,9 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Makes a barrier that {@link #setFor} has closed outlast its sessions. Writing content to its {@link SharedEphemeralFile} makes that
-     * file permanent; deleting and recreating it would let the waiters pass. Returns false if the node has changed or is gone.
+     * Turns a barrier that {@link #setFor} has closed into one that stays closed after the sessions end. It writes content to the
+     * {@link SharedEphemeralFile}, which makes the file permanent. Deleting and recreating the file would open the barrier for a moment.
+     * Returns false if the node has changed or is gone.
      */
     private Future<Boolean> makePermanent() {
         return client.call(NodeApi.getNode(name, true))
@@ -155,8 +156,8 @@ public final class DistributedBarrier {
     }
 
     /**
-     * The condition that the barrier is open, or was open during the wait. If the node is a different instance than at the last check, the
-     * barrier was open in between.
+     * The condition that the barrier is open, or was open during the wait. If the node's instance number has changed since the last check,
+     * the node was deleted and created again, so the barrier was open in between.
      */
     private final class OpenCondition implements Waiting.Condition<Void> {
         private long instance = NO_INSTANCE;

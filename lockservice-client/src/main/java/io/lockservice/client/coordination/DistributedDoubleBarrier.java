@@ -89,8 +89,8 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Cleans up after a cancelled or failed wait: ends the round once all members have left or died. This session may hold a lock on the
-     * file {@code name/round}, which would otherwise keep that file from being deleted.
+     * Cleans up after a cancelled or failed wait: ends the round once all members have left or died. Without this cleanup, a lock of this
+     * session could keep the ephemeral file {@code name/round} alive after the round.
      */
     private Future<Void> endAbandonedRound() {
         return session.client()
@@ -100,8 +100,8 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Ends the round if all members have left. If some remain and this session's lock keeps the file {@code name/round} alive, watches them
-     * in the background and ends the round later. Members that die cannot end it themselves.
+     * Ends the round if all members have left. Otherwise, if this session has locked the file {@code name/round}, starts a background watch
+     * that ends the round later. Without the watch, that lock would keep the file alive if the remaining members crashed.
      */
     private Future<Boolean> endRoundOrWatchIt(BarrierNodes.State state) {
         BarrierNodes.Round round = state.round();
@@ -150,7 +150,7 @@ public final class DistributedDoubleBarrier {
                 BarrierNodes.Round round = state.round();
                 if (round != null && round.ids().contains(id)) {
                     checkMemberCount(round.ids().size());
-                    return confirmRound(ownLock, state, round);
+                    return lockRoundFileAndTryPass(ownLock, state, round);
                 }
                 state.present().stream()
                         .filter(each -> !each.isOfRelease())
@@ -185,7 +185,7 @@ public final class DistributedDoubleBarrier {
          * Takes a shared lock on the file {@code name/round}, and lets this member proceed once all members have one. The file exists only
          * while it is locked. If a fast member went ahead and closed its session, the file could vanish before the others have read it.
          */
-        private Future<Boolean> confirmRound(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
+        private Future<Boolean> lockRoundFileAndTryPass(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
             if (!round.isPermanent() && lockedRoundInstance != round.instance()) {
                 BarrierNodes.Entrant self = state.present().stream()
                         .filter(each -> each.id().equals(id))

@@ -26,7 +26,7 @@ import java.util.List;
  * <p>A session can hold several permits. Thread-safe. Futures complete as {@link io.lockservice.client.LockServiceClient}
  * describes and fail with a {@link LockServiceException}.
  *
- * <p>Users need the rights to read and write in the directory, and one extra lock of their session's quota.
+ * <p>Callers need read and write permission on the directory. Besides its permits, the semaphore uses one more lock of the session's quota.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class DistributedSemaphore {
@@ -122,7 +122,8 @@ public final class DistributedSemaphore {
         try {
             SemaphoreNodes real =
                     new SemaphoreNodes(Name.parse(name(), session.cell()).path(), permits());
-            // Ticket nodes have the longest names in the semaphore's directory, so check that such a name is valid.
+            // Fail early if a node's name would be too long. The tickets, which stand for waiting requests, have the
+            // longest names.
             Name.parse(real.newTicket(session.client()), session.cell());
             return real;
         } catch (ProblemException e) {

@@ -28,10 +28,10 @@ public final class MemberWatch implements AutoCloseable {
     static final long POLL_MS = 20_000;
 
     /**
-     * The interval between full listings of the members, as a multiple of the poll duration. Listings are needed because one case has no
-     * event: a member's session ends, but another session's handle keeps the member's file.
+     * After this many poll periods, the watch lists all members again. Events alone are not enough: the cell sends none if a member's
+     * session ends while another session has the member's file open.
      */
-    private static final int POLLS_BETWEEN_LISTS = 3;
+    private static final int POLLS_BETWEEN_FULL_LISTINGS = 3;
 
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 5_000;
@@ -95,9 +95,9 @@ public final class MemberWatch implements AutoCloseable {
                 .compose(batch -> {
                     needsFullList |= !batch.complete()
                             || loop.elapsedNanos() - lastListedAtNanos
-                                    >= TimeUnit.MILLISECONDS.toNanos(POLLS_BETWEEN_LISTS * pollMs);
+                                    >= TimeUnit.MILLISECONDS.toNanos(POLLS_BETWEEN_FULL_LISTINGS * pollMs);
                     batch.names().forEach(name -> idsToCheck.add(name.substring(name.lastIndexOf('/') + 1)));
-                    return listIfNeeded();
+                    return listMembersIfNeeded();
                 })
                 .compose(ignored -> {
                     Promise<Void> compared = Promise.promise();
@@ -122,7 +122,7 @@ public final class MemberWatch implements AutoCloseable {
     }
 
     /** If {@link #needsFullList} is set, lists all members, and adds those that are gone, new or changed to {@link #idsToCheck}. */
-    private Future<Void> listIfNeeded() {
+    private Future<Void> listMembersIfNeeded() {
         if (!needsFullList) {
             return Future.succeededFuture();
         }

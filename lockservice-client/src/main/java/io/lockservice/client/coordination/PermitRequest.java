@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PermitRequest extends PendingLock {
     /** How long a request that has timed out waits for the list of holders, which its exception includes. */
-    private static final long ANSWER_GRACE_MS = 500;
+    private static final long HOLDERS_QUERY_TIMEOUT_MS = 500;
 
     /**
      * How long a {@code tryAcquire} keeps trying if permits are free, but earlier requests are waiting for them. A permit may be left over
      * once those requests are served.
      */
-    private static final long MAX_TRY_BEHIND_WAITERS_MS = 2_000;
+    private static final long TRY_ACQUIRE_RETRY_LIMIT_MS = 2_000;
 
     private static final long SHORT_POLL_MS = 500;
     private static final long POLL_MS = 20_000;
@@ -54,8 +54,8 @@ public final class PermitRequest extends PendingLock {
     private @Nullable SemaphoreUse semaphoreUse;
     private @Nullable Waiting<Void> freeSlotWait;
     private Loop.@Nullable Timer waitTimer;
-    private @Nullable Long behindWaitersSinceNanos;
-    private boolean isOver;
+    private @Nullable Long retriesStartedAtNanos;
+    private boolean hasEnded;
 
     PermitRequest(Session session, String name, PermitOptions options) {
         super(session.client().loop());
@@ -67,7 +67,7 @@ public final class PermitRequest extends PendingLock {
     /**
      * Cancels the request and leaves the queue. Has no effect on a permit that is already held: release it instead.
      *
-     * @return completes when the cell has nothing left of the request
+     * @return completes when the request's locks and queue entries are gone from the cell
      */
     @Override
     public Future<Void> cancel() {
@@ -96,7 +96,7 @@ public final class PermitRequest extends PendingLock {
 
     /** Whether this request has not ended, and has not joined the semaphore's queue yet. */
     boolean isNotYetQueued() {
-        return !isOver && !semaphoreUse().queued().contains(this);
+        return !hasEnded && !semaphoreUse().queued().contains(this);
     }
 
     /** Whether the wait time is zero, as in {@code tryAcquire}. */
@@ -109,18 +109,18 @@ public final class PermitRequest extends PendingLock {
      * try another. It is true if this request got the permit, or has ended anyway.
      */
     Future<Boolean> tryTakeSlot(String slot) {
-        if (isOver || !semaphoreUse().claim(slot)) {
-            return Future.succeededFuture(isOver);
+        if (hasEnded || !semaphoreUse().claim(slot)) {
+            return Future.succeededFuture(hasEnded);
         }
         LockRequest slotRequest = requestLock(slot, options.toLockOptions().waitAtMost(Duration.ZERO));
         return slotRequest.held().transform(result -> {
-            if (result.succeeded() && !isOver) {
+            if (result.succeeded() && !hasEnded) {
                 lockRequests.remove(slotRequest);
                 deliverPermit(result.result());
                 return Future.succeededFuture(true);
             }
             semaphoreUse().unclaim(slot);
-            if (isOver) {
+            if (hasEnded) {
                 return Future.succeededFuture(true);
             }
             if (result.cause() instanceof LockHeldException
@@ -134,22 +134,22 @@ public final class PermitRequest extends PendingLock {
 
     /**
      * Called when no permit is available to this request. A request with a wait time joins the queue. A {@code tryAcquire} fails: at once
-     * if {@code free} is 0, and otherwise once it has tried for {@link #MAX_TRY_BEHIND_WAITERS_MS}.
+     * if {@code free} is 0, and otherwise once it has tried for {@link #TRY_ACQUIRE_RETRY_LIMIT_MS}.
      *
      * @param free the number of permits that nobody holds, but that earlier requests are waiting for
      */
     void onNoSparePermit(List<Reply.Holder> holders, int free) {
-        if (isOver) {
+        if (hasEnded) {
             return;
         }
         if (!hasZeroWait()) {
             joinQueue();
             return;
         }
-        if (behindWaitersSinceNanos == null) {
-            behindWaitersSinceNanos = loop.nanoTime();
+        if (retriesStartedAtNanos == null) {
+            retriesStartedAtNanos = loop.nanoTime();
         }
-        if (free == 0 || msSince(behindWaitersSinceNanos) >= MAX_TRY_BEHIND_WAITERS_MS) {
+        if (free == 0 || msSince(retriesStartedAtNanos) >= TRY_ACQUIRE_RETRY_LIMIT_MS) {
             fail(noPermitException(holders));
         }
     }
@@ -162,13 +162,13 @@ public final class PermitRequest extends PendingLock {
         if (semaphoreUse().queued().size() > 1) {
             requestLock(nodes.newTicket(session.client()), queueOptions).held().onFailure(this::fail);
         }
-        if (!isOver) {
+        if (!hasEnded) {
             requestLock(nodes.queue(), queueOptions).held().onComplete(head -> awaitSlot(), this::fail);
         }
     }
 
     private void awaitSlot() {
-        if (!isOver) {
+        if (!hasEnded) {
             Waiting<Void> waiting = Waiting.in(
                     session,
                     semaphoreUse().nodes().slots(),
@@ -188,7 +188,7 @@ public final class PermitRequest extends PendingLock {
     private void onWaitTimeout() {
         Future<List<Reply.Holder>> holders = semaphoreUse().holders();
         // Ask for the holders only briefly, because the caller's wait is over even if the cell does not respond.
-        loop.within(ANSWER_GRACE_MS, holders)
+        loop.within(HOLDERS_QUERY_TIMEOUT_MS, holders)
                 .onComplete(ignored -> fail(
                         holders.succeeded()
                                 ? noPermitException(holders.result())
@@ -232,7 +232,7 @@ public final class PermitRequest extends PendingLock {
     void fail(Throwable cause) {
         if (semaphoreUse == null) {
             promise.tryFail(cause);
-        } else if (!isOver) {
+        } else if (!hasEnded) {
             Future.join(endAndReleaseLocks(), semaphoreUse().leave())
                     .<Void>mapEmpty()
                     .onComplete(cleanedUp);
@@ -245,7 +245,7 @@ public final class PermitRequest extends PendingLock {
      * granted too late.
      */
     private Future<Void> endAndReleaseLocks() {
-        isOver = true;
+        hasEnded = true;
         semaphoreUse().queued().remove(this);
         if (waitTimer != null) {
             waitTimer.cancel();

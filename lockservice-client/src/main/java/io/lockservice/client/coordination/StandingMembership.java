@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a program in a group until it is closed. After a loss it joins again; that is a new membership with a larger token, and
- * the listener is called for both.
+ * Keeps a program in a group until it is closed. If the membership is lost, it joins again and gets a larger token. The listener is told of
+ * each loss and each join.
  */
 public final class StandingMembership implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(StandingMembership.class);

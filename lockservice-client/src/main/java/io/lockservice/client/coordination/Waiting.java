@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wait for something that other programs do in the cell. It continues across leader changes and outages. It ends with a
- * result, by {@link #cancel()}, with its session, or if the cell refuses a request for good.
+ * A cancellable wait for a condition in the cell, such as the opening of a barrier. It continues across leader changes and outages. It ends
+ * with a result, by {@link #cancel()}, with its session, or if the cell refuses a request for good.
  *
  * @param <T> the result
  */
@@ -110,14 +110,17 @@ public final class Waiting<T> {
     }
 
     /**
-     * The result as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
-     * wait is cancelled.
+     * Returns the result as a {@link CompletableFuture}. If the program completes that future itself, by {@code cancel} or
+     * {@code orTimeout} for example, the wait is cancelled.
      */
     public CompletableFuture<T> toCompletableFuture() {
         return new Pending<>(future, this::cancel).toCompletableFuture();
     }
 
-    /** Cancels the wait. Completes when the cell has no state left for the wait. Has no effect if there is already a result. */
+    /**
+     * Cancels the wait. Completes when the wait's side effects in the cell, such as acquired locks, are undone. Has no effect if there is
+     * already a result.
+     */
     public Future<Void> cancel() {
         return loop.call(() -> {
             fail(new CancellationException(description + " was cancelled"));

@@ -17,8 +17,8 @@ public interface Candidate {
     /**
      * Called when this program must stop leading: once for each call of {@link #elected}, after that has returned.
      *
-     * <p>Unless the lock was already lost, the leadership ends while the lease still has at least the
-     * {@linkplain ElectionOptions#stopMarginMs stop margin} left. Other candidates can then get the lock only after this method has
+     * <p>Unless the lock was already lost, the leadership ends at least the {@linkplain ElectionOptions#stopMarginMs stop margin} before
+     * the lease expires, so that this method has time to stop the work. Other candidates can then get the lock only after this method has
      * returned or the lease has ended.
      *
      * @throws Exception is logged, and the lock is released anyway

@@ -41,17 +41,17 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>States of a candidacy</caption>
  * <tr><th>from</th><th>event</th><th>to</th></tr>
- * <tr><td>OPENING</td><td>there is a session, with more than the stop margin left</td><td>QUEUED</td></tr>
- * <tr><td>OPENING</td><td>there is a session, with at most the stop margin left</td><td>AWAITING_RENEWAL</td></tr>
- * <tr><td>OPENING, QUEUED</td><td>a call fails</td><td>PAUSING</td></tr>
- * <tr><td>AWAITING_RENEWAL</td><td>the session is renewed, or expires</td><td>OPENING</td></tr>
+ * <tr><td>OPENING_SESSION</td><td>there is a session, with more than the stop margin left</td><td>QUEUED</td></tr>
+ * <tr><td>OPENING_SESSION</td><td>there is a session, with at most the stop margin left</td><td>AWAITING_RENEWAL</td></tr>
+ * <tr><td>OPENING_SESSION, QUEUED</td><td>a call fails</td><td>BACKING_OFF</td></tr>
+ * <tr><td>AWAITING_RENEWAL</td><td>the session is renewed, or expires</td><td>OPENING_SESSION</td></tr>
  * <tr><td>QUEUED</td><td>the lock is granted</td><td>LEADING</td></tr>
- * <tr><td>QUEUED</td><td>the session expires; or the lock comes too late, and is released</td><td>OPENING</td></tr>
+ * <tr><td>QUEUED</td><td>the session expires; or the lock comes too late, and is released</td><td>OPENING_SESSION</td></tr>
  * <tr><td>LEADING</td><td>resigned, lock lost, or the stop margin is reached</td><td>STOPPING</td></tr>
- * <tr><td>LEADING, STOPPING</td><td>the leader's work throws</td><td>FAILING</td></tr>
- * <tr><td>STOPPING</td><td>the candidate has stopped, and the release has ended</td><td>OPENING</td></tr>
- * <tr><td>FAILING</td><td>the candidate has stopped, and the release has ended</td><td>PAUSING</td></tr>
- * <tr><td>PAUSING</td><td>the pause is over</td><td>OPENING</td></tr>
+ * <tr><td>LEADING, STOPPING</td><td>the leader's work throws</td><td>STOPPING_AFTER_FAILURE</td></tr>
+ * <tr><td>STOPPING</td><td>the candidate has stopped, and the release has ended</td><td>OPENING_SESSION</td></tr>
+ * <tr><td>STOPPING_AFTER_FAILURE</td><td>the candidate has stopped, and the release has ended</td><td>BACKING_OFF</td></tr>
+ * <tr><td>BACKING_OFF</td><td>the pause is over</td><td>OPENING_SESSION</td></tr>
  * <tr><td>any</td><td>the election, its client or a session of the program is closed; the candidate exits</td><td>CLOSED</td></tr>
  * </table>
  */
@@ -61,13 +61,13 @@ public final class LeaderElection implements AutoCloseable {
     private static final long MAX_PAUSE_MS = 30_000;
 
     private enum State {
-        OPENING,
+        OPENING_SESSION,
         AWAITING_RENEWAL,
         QUEUED,
         LEADING,
         STOPPING,
-        FAILING,
-        PAUSING,
+        STOPPING_AFTER_FAILURE,
+        BACKING_OFF,
         CLOSED
     }
 
@@ -79,10 +79,10 @@ public final class LeaderElection implements AutoCloseable {
     private final SessionKeeper sessions;
     private final @Nullable Session borrowedSession;
     private final Backoff backoff;
-    private final Promise<Void> finished = Promise.promise();
+    private final Promise<Void> closeResult = Promise.promise();
     private final Supplier<Future<Void>> clientCloseHook = this::closeOnLoop;
 
-    private State state = State.OPENING;
+    private State state = State.OPENING_SESSION;
     private @Nullable LockRequest request;
 
     /** Runs the current leadership. It becomes null once the candidate has stopped and the attempt to release the lock has ended. */
@@ -103,7 +103,7 @@ public final class LeaderElection implements AutoCloseable {
         this.name = name;
         this.options = options;
         this.callbacks = callbacks;
-        this.sessions = new SessionKeeper(client, options.session(), new LeaseWatch());
+        this.sessions = new SessionKeeper(client, options.session(), new SessionWatcher());
     }
 
     /** Makes this program a candidate for the node {@code name}, with the election's own sessions and default options. */
@@ -202,13 +202,13 @@ public final class LeaderElection implements AutoCloseable {
 
     private Future<Void> closeOnLoop() {
         if (state == State.CLOSED) {
-            return finished.future();
+            return closeResult.future();
         }
         state = State.CLOSED;
         LeadershipRunner last = runner;
         Future<Void> stopped = stopLeading();
-        // Cancel the lock request only in a session of the program. The election's own session is about to be closed,
-        // which removes the request from the queue anyway.
+        // Cancel the lock request only if the caller supplied the session. A session that the election opened is about
+        // to be closed, which removes the request from the queue anyway.
         Future<Void> leftQueue =
                 request == null || sessions.ownsSession() ? Future.succeededFuture() : request.cancel();
         Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
@@ -217,9 +217,9 @@ public final class LeaderElection implements AutoCloseable {
             // Remove the close hook only now: it makes a closing client wait for the leader to stop before the lock is
             // released.
             client.removeCloser(clientCloseHook);
-            finished.handle(result);
+            closeResult.handle(result);
         });
-        return finished.future();
+        return closeResult.future();
     }
 
     /** Ends a leadership whose work has failed, so that another candidate can lead. */
@@ -227,7 +227,7 @@ public final class LeaderElection implements AutoCloseable {
         loop.execute(() -> {
             LeadershipRunner currentRunner = runner;
             if (currentRunner != null && currentRunner.leadership().equals(begun) && state != State.CLOSED) {
-                state = State.FAILING;
+                state = State.STOPPING_AFTER_FAILURE;
                 currentRunner.end();
             }
         });
@@ -247,7 +247,7 @@ public final class LeaderElection implements AutoCloseable {
         if (state == State.CLOSED) {
             return;
         }
-        state = State.OPENING;
+        state = State.OPENING_SESSION;
         sessions.current().onComplete((session, failure) -> {
             if (state == State.CLOSED) {
                 return;
@@ -350,7 +350,7 @@ public final class LeaderElection implements AutoCloseable {
         runner = null;
         if (ended.hasExited()) {
             closeOnLoop();
-        } else if (state == State.FAILING) {
+        } else if (state == State.STOPPING_AFTER_FAILURE) {
             campaignAfterPause("the leader's work failed", null);
         } else {
             campaign();
@@ -367,7 +367,7 @@ public final class LeaderElection implements AutoCloseable {
         if (state == State.CLOSED) {
             return;
         }
-        state = State.PAUSING;
+        state = State.BACKING_OFF;
         failures++;
         long pauseMs = backoff.delayMs(failure != null && client.retries().goesOn(failure) ? 1 : failures);
         String message = why + "; again in " + pauseMs + " ms";
@@ -385,7 +385,7 @@ public final class LeaderElection implements AutoCloseable {
                 .map(holder -> new Leader(holder.client(), holder.note(), holder.token(), holder.heldMs()));
     }
 
-    private final class LeaseWatch implements SessionListener {
+    private final class SessionWatcher implements SessionListener {
         @Override
         public void renewed(Session renewed) {
             LeadershipRunner currentRunner = runner;

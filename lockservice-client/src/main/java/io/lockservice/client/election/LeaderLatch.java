@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link LeaderElection} for programs that ask whether they lead, or wait until they do, instead of being called. It is a
+ * A {@link LeaderElection} for programs that ask whether they lead, or wait until they do, instead of implementing callbacks. It is a
  * candidate from its start until it is closed. When a leadership ends, it becomes a candidate again, at the end of the queue.
  *
  * <p>The latch decides locally whether it leads, from its lock, the session's lease and the clock. Each time it wins, it creates a new
@@ -111,7 +111,7 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public Future<Leadership> whenLeader() {
         Future<Leadership> next = currentOrNextLeadership(Promise.promise());
-        // The leadership may have ended on the way to the caller's context.
+        // Check again: the leadership may have ended before this handler runs on the caller's Vert.x context.
         return next.compose(result -> result.isLeader() ? Future.succeededFuture(result) : whenLeader());
     }
 

@@ -33,8 +33,9 @@ public final class FileTokenStore implements TokenStore, Closeable {
     private static final String CHECKSUM_PREFIX = "crc32c ";
 
     /**
-     * The prefix of the system properties that mark a store as open in this process, for all class loaders. The file lock cannot do that: a
-     * second attempt to open the store would open and close the lock file, and the operating system would then drop the process's lock.
+     * The prefix of the system properties that mark a token file as open in this JVM; all class loaders see them. A second {@link #open}
+     * must fail before it touches the lock file, because on POSIX systems, closing any descriptor of a file releases the process's lock on
+     * it.
      */
     private static final String OPEN_FILE_PROPERTY_PREFIX = "io.lockservice.client.fencing.open:";
 
@@ -139,7 +140,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
     /**
      * Runs {@code work} to its end despite interrupts, which would close the files it uses. Restores the interrupt afterwards.
      */
-    private static <T> T runUninterruptibly(Work<T> work) throws IOException {
+    private static <T> T runUninterruptibly(IoTask<T> work) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
             while (true) {
@@ -156,7 +157,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
         }
     }
 
-    private interface Work<T> {
+    private interface IoTask<T> {
         T run() throws IOException;
     }
 

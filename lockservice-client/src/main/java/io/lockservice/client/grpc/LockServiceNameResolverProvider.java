@@ -28,8 +28,7 @@ public final class LockServiceNameResolverProvider extends NameResolverProvider 
     private static final String SCHEME = "lockservice";
 
     /**
-     * This provider's priority. gRPC gives targets without a scheme to the provider with the highest priority. That should remain its DNS
-     * provider, which has 5.
+     * Lower than the priority of gRPC's DNS provider, which is 5, so that DNS still resolves the targets that have no scheme.
      */
     private static final int PRIORITY = 1;
 

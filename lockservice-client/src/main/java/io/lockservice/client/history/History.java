@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads earlier versions of a cell's files, and rolls back to them. It needs no session. Thread-safe.
  *
  * <p>Futures complete as {@link LockServiceClient} describes. They fail with {@code version-gone} if a version is not kept, and with
- * {@code replica-too-old} in a cell of a release without history.
+ * {@code replica-too-old} if the cell runs a release that keeps no history.
  */
 public final class History {
     private final LockServiceClient client;
@@ -34,7 +34,10 @@ public final class History {
         return new History(client);
     }
 
-    /** Up to {@code limit} versions of a file, or changes at and below a directory, the newest first. The node may have been deleted. */
+    /**
+     * Lists up to {@code limit} versions of the file {@code name}, the newest first. For a directory, lists the changes in its whole
+     * subtree. The node may have been deleted.
+     */
     public Pending<List<FileVersion>> versions(String name, int limit) {
         return listVersions(name, false, limit);
     }

@@ -26,8 +26,8 @@ public final class Rollback {
      * What happens to one node.
      *
      * @param name the node's whole name
-     * @param action with {@code KEEP}, the node did not exist at the target moment, but stays: its lock is in use, or it has children that
-     *     stay
+     * @param action what the rollback does. {@code KEEP} means that the node did not exist at the target moment but is not deleted, because
+     *     its lock is in use or it has children that stay
      * @param kind whether it is a file or a directory
      * @param revision the revision of the version that is restored; 0 if none is
      */
@@ -40,7 +40,7 @@ public final class Rollback {
         this.plan = plan;
     }
 
-    /** The first 1,000 changes. */
+    /** Returns the planned changes, at most the first 1,000. */
     public List<Change> changes() {
         return plan.changes().stream()
                 .map(each -> new Change(

@@ -44,7 +44,7 @@ public final class DistributedLock {
         this.queues = new LocalQueues(session);
     }
 
-    /** Returns the locks of {@code session}. Every call for one session returns the same object. */
+    /** Returns the object that acquires locks for {@code session}. Every call for one session returns the same object. */
     public static DistributedLock of(Session session) {
         return session.recipe(DistributedLock.class, DistributedLock::new);
     }

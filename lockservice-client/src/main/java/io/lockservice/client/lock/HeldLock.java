@@ -27,8 +27,11 @@ public final class HeldLock implements AutoCloseable {
     private final long acquiredAtNanos;
     private volatile boolean ended;
 
-    /** Whether the program has released this hold, or has a listener for its loss. */
-    private volatile boolean isReleasedOrHasListener;
+    /**
+     * Whether the program has released this lock or called {@link #onLost}. In both cases, {@link #close} does not throw if the lock is
+     * lost.
+     */
+    private volatile boolean isReleasedOrHasLossListener;
 
     /**
      * Whether the program's latest query, such as {@link #isHeld()}, returned "not held". The program has then noticed the loss, so
@@ -47,7 +50,7 @@ public final class HeldLock implements AutoCloseable {
     private volatile boolean isReleaseInDoubt;
 
     /** Whether the client's loop has processed the release or the loss of this hold. */
-    private boolean isEndProcessed;
+    private boolean isReleaseOrLossProcessed;
 
     /**
      * The request that releases the lock in the cell. Several holds can share one {@link SessionGrant}, and only the last to be released
@@ -94,7 +97,7 @@ public final class HeldLock implements AutoCloseable {
      * as the lease runs out here, which is before it ends in the cell; true again if the session turns out to be safe.
      */
     public boolean isHeld() {
-        return recordHeldAnswer(isCertainlyHeld());
+        return recordReportedHeldState(isCertainlyHeld());
     }
 
     private boolean isCertainlyHeld() {
@@ -102,10 +105,10 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Records the answer that the program is about to get, and returns it. After a false answer the program has noticed the loss, so
-     * {@link #close} does not throw.
+     * Returns {@code isHeld}, and remembers whether the program was told that the lock is not held. {@link #close} throws only for a loss
+     * that the program has not noticed.
      */
-    private boolean recordHeldAnswer(boolean isHeld) {
+    private boolean recordReportedHeldState(boolean isHeld) {
         wasToldNotHeld = !isHeld;
         return isHeld;
     }
@@ -115,9 +118,9 @@ public final class HeldLock implements AutoCloseable {
      * lock is not over.
      */
     public boolean isOver() {
-        // If this returns true, the program has noticed any loss: record that, so that close() does not throw. Record
-        // nothing otherwise, because a lock in jeopardy is neither over nor certainly held.
-        return hasEnded() && !recordHeldAnswer(false);
+        // close() throws only for a loss that the program has not noticed, so record that it was told of the end. A
+        // result of false is not recorded as "held", because the session may be in jeopardy.
+        return hasEnded() && !recordReportedHeldState(false);
     }
 
     boolean hasEnded() {
@@ -127,13 +130,13 @@ public final class HeldLock implements AutoCloseable {
     /** How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
     public long remainingMs() {
         long remainingMs = isReleaseInDoubt || ended ? 0 : session.remainingMs();
-        recordHeldAnswer(remainingMs > 0);
+        recordReportedHeldState(remainingMs > 0);
         return remainingMs;
     }
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return grant.check(session.client()::call).map(this::recordHeldAnswer);
+        return grant.check(session.client()::call).map(this::recordReportedHeldState);
     }
 
     /**
@@ -146,14 +149,14 @@ public final class HeldLock implements AutoCloseable {
     public Future<Boolean> settled() {
         return session.client().loop().call(() -> {
             if (ended || session.state() == Session.State.SAFE) {
-                return Future.succeededFuture(recordHeldAnswer(!loss.isSo()));
+                return Future.succeededFuture(recordReportedHeldState(!loss.isSo()));
             }
             return grant.check(session::call)
-                    .map(valid -> valid || (isEndProcessed && !loss.isSo()))
+                    .map(valid -> valid || (isReleaseOrLossProcessed && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)
                             : Future.failedFuture(failure))
-                    .map(this::recordHeldAnswer);
+                    .map(this::recordReportedHeldState);
         });
     }
 
@@ -162,7 +165,7 @@ public final class HeldLock implements AutoCloseable {
      * already. The listener must not block.
      */
     public void onLost(Consumer<LockServiceException> listener) {
-        isReleasedOrHasListener = true;
+        isReleasedOrHasLossListener = true;
         addInternalLossListener(listener);
     }
 
@@ -179,11 +182,11 @@ public final class HeldLock implements AutoCloseable {
      *
      * <p>A release ends only this hold, never another one of the session.
      *
-     * @return completes when the cell has released the lock. Fails with the reason if it has not by the deadline of a call, but
-     *     the release is then retried for as long as the session lives
+     * @return completes when the cell has released the lock. Fails if the cell has not confirmed that within the operation timeout, but the
+     *     release is then retried for as long as the session lives
      */
     public Future<Void> release() {
-        isReleasedOrHasListener = true;
+        isReleasedOrHasLossListener = true;
         ended = true;
         return session.client().loop().call(() -> releaseOnLoop(GivingBack::inTime));
     }
@@ -194,7 +197,7 @@ public final class HeldLock implements AutoCloseable {
      * @hidden
      */
     public Future<Void> releaseAtLast() {
-        isReleasedOrHasListener = true;
+        isReleasedOrHasLossListener = true;
         ended = true;
         return session.client().loop().call(() -> releaseOnLoop(GivingBack::done));
     }
@@ -207,7 +210,7 @@ public final class HeldLock implements AutoCloseable {
      */
     public void atEnd(Runnable task) {
         onHoldEnded = task;
-        if (isEndProcessed) {
+        if (isReleaseOrLossProcessed) {
             task.run();
         }
     }
@@ -217,7 +220,7 @@ public final class HeldLock implements AutoCloseable {
      * are called, as after a loss. Does nothing if the lock was released or lost before.
      */
     public void giveUp() {
-        isReleasedOrHasListener = true;
+        isReleasedOrHasLossListener = true;
         session.client().loop().execute(() -> {
             if (!isOver()) {
                 release();
@@ -260,7 +263,7 @@ public final class HeldLock implements AutoCloseable {
             release();
             throw unnoticedLoss;
         }
-        isReleasedOrHasListener = true;
+        isReleasedOrHasLossListener = true;
         ended = true;
         session.client().closing().close("the lock of " + name(), () -> releaseOnLoop(GivingBack::done));
     }
@@ -269,12 +272,12 @@ public final class HeldLock implements AutoCloseable {
      * Whether a loss of this lock counts as noticed by the program. {@link #close} throws only for a loss that the program has not noticed.
      */
     boolean countsLossAsNoticed() {
-        // The program has also noticed the loss if the cell refused a call that was fenced by this lock. But a failed
-        // transaction is recorded as such a refusal whichever of its guards failed. So ignore refusals from more than
-        // one lease before the loss.
+        // A refused call that was fenced by this lock also tells the program of the loss. Refusals from more than one
+        // lease before the loss are ignored: they may be transactions that failed on an unrelated condition, which are
+        // recorded too.
         long noticedNanos = lossReason == null ? session.client().loop().nanoTime() : lostAtNanos;
         long earliestNanos = noticedNanos - TimeUnit.MILLISECONDS.toNanos(session.leaseMs());
-        return isReleasedOrHasListener
+        return isReleasedOrHasLossListener
                 || wasToldNotHeld
                 || session.isLossKnown(acquiredAtNanos)
                 || session.client().refusedFences().wasRefusedSince(sequencer(), earliestNanos);
@@ -314,10 +317,10 @@ public final class HeldLock implements AutoCloseable {
             lossReason = reason;
             ended = true;
             loss.happened(reason);
-            processEnd(true);
-        } else if (loss.isSo() && !isEndProcessed) {
+            processReleaseOrLoss(true);
+        } else if (loss.isSo() && !isReleaseOrLossProcessed) {
             // The hold was ended earlier by revoke().
-            processEnd(true);
+            processReleaseOrLoss(true);
         }
     }
 
@@ -330,8 +333,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Called before a transaction that releases this hold is sent. Returns whether the transaction needs a step that releases the lock in
-     * the cell.
+     * Called before a transaction that releases this hold is sent. Returns true if no other hold of the session shares the lock, so that
+     * the transaction must release it in the cell.
      */
     boolean beginRelease(Future<Void> settled) {
         isReleaseInDoubt = true;
@@ -341,8 +344,8 @@ public final class HeldLock implements AutoCloseable {
     /** Ends this hold after the cell has executed the transaction that releases it. */
     void finishRelease(boolean hadStep) {
         ended = true;
-        if (!isEndProcessed) {
-            processEnd(false);
+        if (!isReleaseOrLossProcessed) {
+            processReleaseOrLoss(false);
             release = grant.removeHolder(this, hadStep);
         }
     }
@@ -357,15 +360,15 @@ public final class HeldLock implements AutoCloseable {
     }
 
     private Future<Void> releaseOnLoop(Function<GivingBack, Future<Void>> result) {
-        if (!isEndProcessed) {
-            processEnd(false);
+        if (!isReleaseOrLossProcessed) {
+            processReleaseOrLoss(false);
             release = grant.removeHolder(this, false);
         }
         return release == null ? Future.succeededFuture() : result.apply(release);
     }
 
-    private void processEnd(boolean isLost) {
-        isEndProcessed = true;
+    private void processReleaseOrLoss(boolean isLost) {
+        isReleaseOrLossProcessed = true;
         long heldNanos = session.client().loop().nanoTime() - acquiredAtNanos;
         session.client().observers().tell(observer -> observer.lockEnded(name(), heldNanos, isLost));
         onHoldEnded.run();

@@ -113,7 +113,10 @@ public record LockOptions(
         return new LockOptions(mode, waitTime, note, create, value, reclaim, actor);
     }
 
-    /** Returns a copy that reclaims a lock that was lost with its session. {@code sequencer} proves the earlier hold. */
+    /**
+     * Returns a copy that can reacquire a lock during its lock-delay, after this client lost it through an expired session.
+     * {@code sequencer} is that of the lost lock.
+     */
     public LockOptions reclaiming(String sequencer) {
         return new LockOptions(mode, waitTime, note, create, lockDelayMs, sequencer, actor);
     }
@@ -124,8 +127,8 @@ public record LockOptions(
     }
 
     /**
-     * Returns a copy with which deadlock detection treats each call as an independent task, or {@linkplain #withActor actor}. A request for
-     * a single lock is then never refused as a deadlock, and threads may share these options.
+     * Returns a copy that gives each call a unique {@linkplain #withActor actor}, so that deadlock detection treats the calls as
+     * independent tasks. A request for a single lock is then never refused as a deadlock, and threads may share these options.
      *
      * <p>{@link #actor()} of the copy is the placeholder {@code own-*}, which each call replaces with a unique name.
      */

@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>States of a request</caption>
  * <tr><th>from</th><th>event</th><th>to</th></tr>
- * <tr><td>QUEUED_LOCALLY</td><td>earlier requests of the session for this name have ended</td><td>ASKING</td></tr>
+ * <tr><td>QUEUED_LOCALLY</td><td>earlier requests of the session for this name have ended</td><td>POLLING</td></tr>
  * <tr><td>QUEUED_LOCALLY</td><td>it can join an earlier shared hold of the session</td><td>DELIVERED</td></tr>
  * <tr><td>QUEUED_LOCALLY</td><td>cancelled, or its time is over</td><td>ENDED</td></tr>
- * <tr><td>ASKING</td><td>still queued; no answer; a temporary refusal; its queue entry was removed</td><td>ASKING</td></tr>
- * <tr><td>ASKING</td><td>granted, and the session is safe</td><td>DELIVERED</td></tr>
- * <tr><td>ASKING</td><td>granted in jeopardy</td><td>UNCONFIRMED</td></tr>
+ * <tr><td>POLLING</td><td>still queued; no answer; a temporary refusal; its queue entry was removed</td><td>POLLING</td></tr>
+ * <tr><td>POLLING</td><td>granted, and the session is safe</td><td>DELIVERED</td></tr>
+ * <tr><td>POLLING</td><td>granted in jeopardy</td><td>UNCONFIRMED</td></tr>
  * <tr><td>UNCONFIRMED</td><td>the session is safe again</td><td>DELIVERED</td></tr>
- * <tr><td>ASKING, UNCONFIRMED</td><td>cancelled, refused, or its time is over</td><td>WITHDRAWING</td></tr>
+ * <tr><td>POLLING, UNCONFIRMED</td><td>cancelled, refused, or its time is over</td><td>WITHDRAWING</td></tr>
  * <tr><td>WITHDRAWING</td><td>the cell has no hold or queue entry for it, and no attempt is in flight</td><td>ENDED</td></tr>
- * <tr><td>QUEUED_LOCALLY, ASKING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
+ * <tr><td>QUEUED_LOCALLY, POLLING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
  * </table>
  */
 public final class LockRequest extends PendingLock {
@@ -46,14 +46,14 @@ public final class LockRequest extends PendingLock {
     private static final long LOG_LOCAL_WAIT_AFTER_MS = 10_000;
 
     /** How long a request that has timed out still waits for the cell's answer, so that its exception can name the holders. */
-    private static final long ANSWER_GRACE_MS = 500;
+    private static final long REPLY_WAIT_AFTER_TIMEOUT_MS = 500;
 
     private static final long MAX_POLL_MS = 20_000;
     private static final long PAUSE_AFTER_EARLY_REPLY_MS = 250;
 
     private enum State {
         QUEUED_LOCALLY,
-        ASKING,
+        POLLING,
         UNCONFIRMED,
         DELIVERED,
         WITHDRAWING,
@@ -68,7 +68,7 @@ public final class LockRequest extends PendingLock {
     private Operation acquireOperation;
     private final Promise<Void> withdrawn = Promise.promise();
     private final SessionListener sessionWatcher = new SessionWatcher();
-    private final QueueEntry localQueueEntry = new Entry();
+    private final QueueEntry localQueueEntry = new LocalQueueEntry();
 
     private State state = State.QUEUED_LOCALLY;
     private @Nullable AcquirePolls polls;
@@ -77,12 +77,15 @@ public final class LockRequest extends PendingLock {
     private int failedPollCount;
 
     /**
-     * Whether the current attempt is a try-lock instead of a long poll. A request starts with a try-lock if the client has reached its
-     * limit of waiting calls, because the client would delay a long poll even if the lock is free.
+     * Whether the current attempt is a try-lock instead of a long poll. If the client is at its limit of concurrent long polls, a new one
+     * would be delayed. So the request first sends a try-lock, which gets a free lock at once.
      */
     private boolean isTryingWithoutWait;
 
-    /** Whether a session event has suggested that the lock is lost. Such an event can arrive before the reply that grants the lock. */
+    /**
+     * Whether a session event that may mean the loss of this lock arrived during the request. Such an event can overtake the reply that
+     * grants the lock, so it is remembered until then.
+     */
     private boolean mayBeLost;
 
     private Loop.@Nullable Timer waitTimer;
@@ -138,7 +141,7 @@ public final class LockRequest extends PendingLock {
             locks.queues().enter(name, localQueueEntry);
         }
         Duration wait = options.waitTime();
-        if (wait != null && !wait.isZero() && (state == State.QUEUED_LOCALLY || state == State.ASKING)) {
+        if (wait != null && !wait.isZero() && (state == State.QUEUED_LOCALLY || state == State.POLLING)) {
             waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
         } else if (state == State.QUEUED_LOCALLY) {
             waitTimer = isTryLock()
@@ -155,7 +158,7 @@ public final class LockRequest extends PendingLock {
                     List.of(),
                     0));
         } else if (!isTryLock()) {
-            waitTimer = loop.after(ANSWER_GRACE_MS, this::failWithoutAnswer);
+            waitTimer = loop.after(REPLY_WAIT_AFTER_TIMEOUT_MS, this::failWithoutAnswer);
         }
     }
 
@@ -187,7 +190,7 @@ public final class LockRequest extends PendingLock {
      * ended.
      */
     private void startPolling() {
-        state = State.ASKING;
+        state = State.POLLING;
         pollMs = pollMs(options.waitTime(), waitedMs());
         isTryingWithoutWait = pollMs > 0 && polls == null && !session.client().hasRoomToWait();
         long askedMs = isTryingWithoutWait ? 0 : pollMs;
@@ -214,12 +217,12 @@ public final class LockRequest extends PendingLock {
     }
 
     private void poll(AcquirePolls currentPolls) {
-        if (state != State.ASKING) {
+        if (state != State.POLLING) {
             return;
         }
         long sentNanos = loop.nanoTime();
         currentPolls.next().onComplete((answer, failure) -> {
-            if (state != State.ASKING) {
+            if (state != State.POLLING) {
                 return;
             }
             if (answer != null && answer.isPresent()) {
@@ -343,7 +346,7 @@ public final class LockRequest extends PendingLock {
         return options.waitTime() != null && waitedMs() >= options.waitTime().toMillis();
     }
 
-    private final class Entry implements QueueEntry {
+    private final class LocalQueueEntry implements QueueEntry {
         @Override
         public LockOptions options() {
             return options;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The application's session. It is opened at its first use, replaced at the first use after it has ended, and closed with the
- * client. So ask for it each time, and do not keep it in a field. What an ended session held does not come back.
+ * client. So ask for it each time, and do not keep it in a field. The new session does not get the locks or ephemeral nodes of the old one.
  *
  * <p>All users share the session: do not close it. Thread-safe.
  *
@@ -26,7 +26,10 @@ public final class RenewingSession {
         this.keeper = new SessionKeeper(client, options);
     }
 
-    /** The session, without blocking. Fails like {@link LockServiceClient#openSession}; the next call then tries again. */
+    /**
+     * Returns a future of the current session, and opens a new session if none is open. Fails like {@link LockServiceClient#openSession};
+     * the next call then tries again.
+     */
     public Future<Session> current() {
         return client.loop().call(keeper::current);
     }

@@ -14,7 +14,7 @@
  *   <li>{@code spring.cloud.inetutils} can choose the address. If the web server has TLS, other instances call it with {@code https}.
  *   <li>The starter asks the health group {@code readiness} inside the application, and needs the {@code health} endpoint. The instance is
  *       down if the group would not answer with 200 to 299, if an indicator throws, or if the group times out. A hanging indicator is
- *       interrupted. A reason never has an indicator's details.
+ *       interrupted. The reason that is published for a down instance never includes an indicator's details.
  *   <li>At the endpoint {@code serviceregistry}, {@code DOWN} means down, and with {@code UP} the instance follows readiness again.
  *       The endpoint does not show a {@code lockctl drain}.
  *   <li>A stopping application waits up to 3 s for the cell, and skips the drain time if it was never up. The starter lowers the
@@ -34,7 +34,7 @@
  *   <li>If a listener throws, the others are still called, and the lock is released. If that happens at {@code OnGrantedEvent},
  *       the instance is a candidate again after a pause. The leader also steps down if an endpoint fails to start.
  *   <li>If a listener of {@code OnGrantedEvent} does the work itself, later listeners and the endpoints wait for it. When the
- *       leadership ends, it is interrupted, and the rest get only {@code OnRevokedEvent}, for work that never began.
+ *       leadership ends, it is interrupted, and the later listeners get only {@code OnRevokedEvent}, for work that never began.
  *   <li>An endpoint with a role ignores {@code autoStartup}, unless it is created after the context has started. Such an endpoint
  *       needs {@code autoStartup(false)}, and starts at the next {@code OnGrantedEvent}. A poller with a role polls only on the
  *       leader, even if you start it. A hand-over waits for messages up to {@code spring.lifecycle.timeout-per-shutdown-phase}.
@@ -45,8 +45,9 @@
  *
  * <ul>
  *   <li>The starter waits for scheduled and asynchronous methods, and for the tasks of beans that are an {@code ExecutorService} or
- *       one of Spring's executors or schedulers. Set a {@code TaskDecorator} when you create such a bean, because a later one hides
- *       its tasks. End a looping task at {@code ContextClosedEvent}, and let a task use a new thread to stop the application.
+ *       one of Spring's executors or schedulers. Set a {@code TaskDecorator} when you create such a bean, because setting it later hides
+ *       the bean's tasks from the starter. End a looping task at {@code ContextClosedEvent}, and let a task use a new thread to stop the
+ *       application.
  *   <li>A listener may close the context or call {@code System.exit}, which needs Spring Boot's shutdown hook. If a daemon thread
  *       closes the context, the JVM waits for the stop and up to 1 s more, so that your exit status is kept.
  * </ul>
@@ -56,15 +57,15 @@
  * until the first change. To keep a token out of the files, use {@code lockservice.bearer-token-file} instead.
  *
  * <ul>
- *   <li>The files rank as a local import in the same place would: a later import overrides them, except those of profiles. If a
- *       system property or an environment variable has the import, the cell overrides all local files.
+ *   <li>The cell's files have the same precedence as a local import in the same place: a later import overrides them, except those of
+ *       profiles. If a system property or an environment variable has the import, the cell overrides all local files.
  *   <li>Files may be UTF-8 or UTF-16, also {@code .properties}, with any line ends or byte-order mark. The starter refuses other
  *       encodings, tabs that indent YAML, and invisible characters in or after keys.
  * </ul>
  *
- * <p><b>Changing settings.</b> Writers never wait for an application, which may skip states. Nothing is refreshed if no value has
- * changed. One {@code RefreshScopeRefreshedEvent} follows each change, when all beans have the new values. The source of an
- * {@code EnvironmentChangeEvent} is not the context.
+ * <p><b>Changing settings.</b> A write to a settings file never waits for the applications, so they may skip intermediate versions. Nothing
+ * is refreshed if no value has changed. One {@code RefreshScopeRefreshedEvent} follows each change, when all beans have the new values. The
+ * source of an {@code EnvironmentChangeEvent} is not the context.
  *
  * <ul>
  *   <li>Spring Cloud Context 5.0.4 resets a properties object before it calls the setters. With 4.3.0, a deleted key keeps its value.
@@ -74,10 +75,10 @@
  *       files do not reproduce, such as a random id, stays.
  *   <li>A change is also refused if a file that the import names is deleted, a post-processor or a decryption fails, a log level does
  *       not exist, or a {@code Value} gets no value. If undoing a change fails too, the change stays.
- *   <li>The starter first tries a change on a spare object. It calls that object's setters once all types fit, and the setters of elements
- *       of lists and maps even before. So a
- *       setter that writes to a static field takes effect, as does a post-processor that sets a system property or writes into an
- *       existing source. After a refusal they run with the old values again, if there were any.
+ *   <li>The starter first validates a change by binding it to a temporary instance of the properties class. It calls that instance's
+ *       setters after checking the types of all values, but the setters of list and map elements even before. So a setter that writes to a
+ *       static field takes effect, as does a post-processor that sets a system property or writes into an existing source. After a refusal
+ *       they run with the old values again, if there were any.
  * </ul>
  *
  * <p><b>Tests.</b> With the full client's {@code LockServiceTest}, the cell lives as long as the context, and the drain time defaults to 0. The

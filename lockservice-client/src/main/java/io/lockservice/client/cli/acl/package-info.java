@@ -1,7 +1,7 @@
 /**
  * The {@code lockctl} commands for permissions: ACL files, the ACLs of nodes, and ACL rules.
  *
- * <p>{@code acl test} is in {@code cli.node}, because moving its released class would break compatibility.
+ * <p>The command {@code acl test} is in {@code cli.node} instead. Its class was released there, so moving it would break compatibility.
  */
 @NullMarked
 package io.lockservice.client.cli.acl;
