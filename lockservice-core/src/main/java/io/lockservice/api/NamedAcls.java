@@ -22,8 +22,8 @@ public record NamedAcls(
     public static final String DIRECTORY = "acl";
 
     /**
-     * Splits a combined ACL name such as {@code a,b} into {@code a} and {@code b}. In a cell with
-     * {@linkplain Request.CloseCell strict ACLs}, the ACL files of the parts apply, unless a file has the combined name itself.
+     * Splits a combined ACL name such as {@code a,b} into {@code a} and {@code b}. In a cell with {@linkplain Request.CloseCell strict
+     * ACLs}, such a name stands for the ACL files {@code a} and {@code b} together, unless an ACL file is itself named {@code a,b}.
      */
     public static List<String> partsOf(String acl) {
         return Arrays.stream(acl.split(",", -1)).map(String::strip).toList();

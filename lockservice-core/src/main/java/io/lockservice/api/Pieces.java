@@ -9,7 +9,8 @@ import java.util.function.Consumer;
  * collector such as G1 wastes the rest of a region that the next array does not fit into. So one array of 530 KB takes 1 MiB, and one of
  * 350 KB takes 512 KiB.
  *
- * <p>The stored form is a {@code byte[]} or a {@code byte[][]}. An object around it would cost heap for each small file.
+ * <p>The stored form is a {@code byte[]} or a {@code byte[][]}. It is typed as {@code Object}, because a wrapper class would cost extra
+ * heap for each small file.
  */
 public final class Pieces {
     private static final int PIECE_BYTES = 16 << 10;
@@ -37,7 +38,7 @@ public final class Pieces {
                 : ((byte[]) storage).length;
     }
 
-    /** The bytes as one array, which callers must not change. */
+    /** Returns the bytes of {@code storage}, a result of {@link #of}, as one array. Callers must not change it. */
     public static byte[] joined(Object storage) {
         if (storage instanceof byte[] whole) {
             return whole;

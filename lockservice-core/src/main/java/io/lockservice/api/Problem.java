@@ -22,8 +22,8 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     }
 
     /**
-     * Returns a {@link ProblemCode#NO_SUCH_NODE} problem for {@code name}. The text must not change, because the cell stores it with the
-     * outcome of a write. The server adapts its advice to the request when it replies.
+     * Returns a {@link ProblemCode#NO_SUCH_NODE} problem for {@code name}. Its detail text must stay the same in every release, because it
+     * becomes part of the replicated state as the outcome of a write. The server may reword it in the reply to the client.
      */
     public static Problem noSuchNode(Name name) {
         return new Problem(ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "'; make it first");
@@ -105,7 +105,7 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     /** The oldest revision from which a watch can start ({@code since}) without missing an event. */
     public record Compacted(long oldestRevision) implements Extras {}
 
-    /** The node as it is now, or null if it does not exist. */
+    /** The current stat of the node that the problem is about, or null if the node does not exist. */
     public record Current(@Nullable Stat stat) implements Extras {}
 
     /** The session that owns the existing node, or null if it has no owner. */
@@ -117,6 +117,6 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     /** Names the exceeded quota by its key in the cell's configuration. */
     public record Quota(String quota) implements Extras {}
 
-    /** The maximum size in bytes. */
+    /** The size limit that was exceeded, in bytes. */
     public record Limit(long limitBytes) implements Extras {}
 }

@@ -272,9 +272,8 @@ public enum ProblemCode {
     }
 
     /**
-     * Whether a replica can give this refusal without putting the call into the replicated log. The refused attempt then did nothing. That
-     * says nothing about other attempts of the same call. One of them may have
-     * been executed, or may be executed later.
+     * Whether a replica can give this refusal without putting the call into the replicated log. The refused attempt then had no effect, but
+     * another attempt of the same call may have been executed, or may still be.
      */
     public boolean isBeforeLog() {
         return whereDecided == Decided.BEFORE_REPLICATION;

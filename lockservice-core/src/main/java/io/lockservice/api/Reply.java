@@ -28,8 +28,8 @@ public sealed interface Reply {
      * @param remainingMs how long the lease lasts, counted from when the client sent the keep-alive. It is less than {@code leaseMs} if the
      *     lease was not renewed, because the session is closing or is late in acknowledging events
      * @param events events that the session has not acknowledged, but not always all of them
-     * @param waitedMs how long the leader held the keep-alive before it measured {@code remainingMs}, so the client may add this time; -1
-     *     if unknown
+     * @param waitedMs how long the leader held the keep-alive before it measured {@code remainingMs}, or -1 if unknown. The client may add
+     *     this time to {@code remainingMs}
      */
     record KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events, long waitedMs) implements Reply {
         /** Creates a reply whose {@code waitedMs} is -1, which means unknown. */
@@ -61,7 +61,7 @@ public sealed interface Reply {
     /**
      * The paging data of a reply whose lists were truncated to the request's limit.
      *
-     * @param counts the length of each whole list, in the order of the reply's components
+     * @param counts the length of each list before truncation, in the order in which the reply declares its lists
      * @param next where the next page begins; null if there is none
      */
     record Part(List<Integer> counts, @Nullable String next) {}
@@ -175,8 +175,8 @@ public sealed interface Reply {
     }
 
     /**
-     * A page of locks. {@code next} is the cursor for the next page, and null on the last page. If the page is empty, the cursor may name a
-     * lock that the caller may not read.
+     * A page of locks. {@code next} is the cursor for the next page, and null on the last page. The cursor of an empty page must not be
+     * passed to a client, because it can be the name of a lock that the client has no permission to read.
      */
     record LockPage(List<LockState> locks, @Nullable String next) implements Reply {}
 
@@ -273,8 +273,8 @@ public sealed interface Reply {
     /**
      * A page of the usage of quotas.
      *
-     * @param principals the known principals. An entry of the kind {@link Use#OWNER} has only a principal's hash, which the caller can look
-     *     up among these
+     * @param principals the names of the known principals. An entry of the kind {@link Use#OWNER} has only a hash, and the caller finds its
+     *     principal by hashing these names
      * @param next where the next page begins; null on the last page
      */
     record UsagePage(
@@ -311,8 +311,8 @@ public sealed interface Reply {
         public static final String PRINCIPAL = "principal";
 
         /**
-         * The {@code kind} of an entry whose {@code name} is the hash of a principal, as at the end of its session ids. See
-         * {@link SessionOwner#endFor}.
+         * The {@code kind} of an entry for a principal that is identified only by its hash. The entry's {@code name} is what
+         * {@link SessionOwner#endFor} returns for that principal.
          */
         public static final String OWNER = "owner";
 
@@ -353,7 +353,7 @@ public sealed interface Reply {
      * The state of the cell.
      *
      * @param replicas its members
-     * @param faultTolerance how many voters may stop, whichever they are, while the cell goes on writing, or {@link #UNKNOWN_TOLERANCE}
+     * @param faultTolerance how many arbitrary voters can fail without stopping writes, or {@link #UNKNOWN_TOLERANCE}
      * @param sessions number of living sessions
      * @param nodes number of files and directories, including the root
      * @param locks number of locks in use
@@ -433,14 +433,14 @@ public sealed interface Reply {
      *
      * @param level the cluster version, which every member was known to run. It never falls
      * @param oldestVersion the oldest version that a member may run
-     * @param heldBack what keeps the cell from using every feature of the answering replica; empty if nothing does
+     * @param heldBack why the cell does not yet use all features that the answering replica supports; empty if it uses them all
      * @param members ascending by id
      * @param closed whether the cell has strict ACLs, see {@link Request.CloseCell}
      */
     record CellLevel(int level, int oldestVersion, String heldBack, List<MemberVersion> members, boolean closed) {}
 
     /**
-     * The version of a member.
+     * The protocol version that one member of the cell runs.
      *
      * @param id the replica
      * @param version the protocol version of its last message, or 0 if it has sent none since the answering replica started
@@ -449,7 +449,7 @@ public sealed interface Reply {
     record MemberVersion(int id, int version, String refusal) {}
 
     /**
-     * A replica as the answering one sees it.
+     * The status of one member of the cell, as seen by the replica that answers the request.
      *
      * @param id the replica
      * @param host where clients and other replicas reach it
@@ -475,7 +475,7 @@ public sealed interface Reply {
             long lagSlots,
             long lastHeardMs,
             boolean diskLow) {
-        /** A replica with enough disk space. */
+        /** Creates the status of a replica whose {@code diskLow} is false. */
         public ReplicaState(
                 int id,
                 String host,

@@ -198,8 +198,8 @@ public sealed interface Request {
     /**
      * Reads a session with its locks, queue entries, ephemeral nodes and handles.
      *
-     * @param limit the most locks, queue entries, nodes and handles together; 0 for all of them, which is refused if the reply would be too
-     *     large
+     * @param limit the maximum total number of locks, queue entries, nodes and handles in the reply; 0 for all of them, which is refused if
+     *     the reply would be too large
      * @param after the {@code next} of the previous page, or empty
      */
     record GetSession(String session, int limit, String after) implements Read {
@@ -234,8 +234,8 @@ public sealed interface Request {
      * @param create what to do if the node does not exist
      * @param note shown to others; may be empty
      * @param lockDelayMs how long nobody gets the lock if the session expires while it holds it (Burrows, section 2.4)
-     * @param reclaim the sequencer of a hold that ended when its session expired, or null. With it, the same client gets the lock back
-     *     before the delay is over
+     * @param reclaim the sequencer of a hold that ended when its session expired, or null. It lets the former holder reacquire the lock
+     *     without waiting for the lock-delay to end
      */
     record Acquire(
             Name name,
@@ -339,8 +339,8 @@ public sealed interface Request {
     /**
      * Creates a file that does not exist. Its parent must exist, and can be a file that is not ephemeral.
      *
-     * @param name if {@code sequential}, it ends with {@link #NUMBER}
-     * @param sequential whether {@link Ledger#childrenCreated} of the parent replaces that placeholder
+     * @param name the file. If {@code sequential} is true, the name must end with the placeholder {@link #NUMBER}
+     * @param sequential whether the cell replaces the placeholder with a sequence number, the parent's {@link Ledger#childrenCreated}
      */
     record CreateFile(Name name, Content content, Map<String, String> attributes, Lifetime lifetime, boolean sequential)
             implements Edit {
@@ -383,8 +383,8 @@ public sealed interface Request {
     record UpdateFile(Name name, @Nullable Content content, Map<String, String> attributes) implements Edit {}
 
     /**
-     * Raises {@link Ledger#contentWrites} and {@link Ledger#childrenCreated} of a node to at least the given values. Only ZooKeeper's port
-     * sends it, while a tree is migrated from ZooKeeper.
+     * Raises {@link Ledger#contentWrites} and {@link Ledger#childrenCreated} of a node to at least the given values. Only the server's
+     * ZooKeeper port sends it, so that znodes that are migrated from ZooKeeper keep their versions and sequence numbers.
      */
     record RaiseCounts(Name name, long contentWrites, long childrenCreated) implements Edit {
         @Override
@@ -408,8 +408,8 @@ public sealed interface Request {
      * Makes the cell's revision at least {@code revision}, so that zxids keep growing after a migration from ZooKeeper. The caller needs
      * the right to write {@code name}.
      *
-     * <p>Only the server's ZooKeeper port sends this request. The port keeps {@code revision} below the revisions that a cell would use
-     * after a restore from a backup.
+     * <p>Only the server's ZooKeeper port sends this request. A cell that is restored from a backup starts at a revision computed from the
+     * clock, which must exceed all earlier revisions. So the port rejects a {@code revision} that comes close to that value.
      */
     record RaiseRevision(Name name, long revision) implements Write, OfNode {}
 
@@ -642,8 +642,8 @@ public sealed interface Request {
      * An operation of a transaction that fails unless a node exists and its {@link Ledger} is as expected. Unlike a guard, it sees what the
      * operations before it have done.
      *
-     * @param contentWrites null for any number
-     * @param attributeWrites null for any number
+     * @param contentWrites the expected {@link Ledger#contentWrites}, or null for any
+     * @param attributeWrites the expected {@link Ledger#attributeWrites}, or null for any
      * @param attribute if the node has this attribute, one of the space-separated words in its value must be in {@code oneOf}; empty for no
      *     such condition. The word {@code range:A:B}, where A and B have equal length, stands for all words of that length from A to B
      */
@@ -655,12 +655,12 @@ public sealed interface Request {
             List<String> oneOf)
             implements Read, OfNode {
         private static final String RANGE_PREFIX = "range:";
-        private static final Comparator<String> BY_LENGTH =
+        private static final Comparator<String> BY_LENGTH_THEN_TEXT =
                 Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
         /**
-         * Returns the attribute word {@code range:first:last}, which matches all words from {@code first} to {@code last}. Both must have
-         * equal length.
+         * Returns the text {@code range:first:last}. As a word in an attribute's value, it matches every entry of {@code oneOf} from
+         * {@code first} to {@code last} that is as long as they are. The two bounds must have equal length.
          */
         public static String range(String first, String last) {
             return RANGE_PREFIX + first + ":" + last;
@@ -680,11 +680,11 @@ public sealed interface Request {
                 return true;
             }
             // Use a sorted set instead of comparing all pairs: the value and the list can each have hundreds of words.
-            NavigableSet<String> acceptedWords = new TreeSet<>(BY_LENGTH);
+            NavigableSet<String> acceptedWords = new TreeSet<>(BY_LENGTH_THEN_TEXT);
             acceptedWords.addAll(oneOf);
             for (String word : value.split(" ", -1)) {
                 if (acceptedWords.contains(word)
-                        || (hasRanges && word.startsWith(RANGE_PREFIX) && isInRange(acceptedWords, word))) {
+                        || (hasRanges && word.startsWith(RANGE_PREFIX) && isAnyWordInRange(acceptedWords, word))) {
                     return true;
                 }
             }
@@ -693,14 +693,14 @@ public sealed interface Request {
                     .anyMatch(text -> text.contains(" ") && (" " + value + " ").contains(" " + text + " "));
         }
 
-        private static boolean isInRange(NavigableSet<String> acceptedWords, String range) {
+        private static boolean isAnyWordInRange(NavigableSet<String> acceptedWords, String range) {
             String bounds = range.substring(RANGE_PREFIX.length());
             int length = bounds.length() / 2;
             if (bounds.length() % 2 == 0 || bounds.charAt(length) != ':') {
                 return false;
             }
             String next = acceptedWords.ceiling(bounds.substring(0, length));
-            return next != null && BY_LENGTH.compare(next, bounds.substring(length + 1)) <= 0;
+            return next != null && BY_LENGTH_THEN_TEXT.compare(next, bounds.substring(length + 1)) <= 0;
         }
 
         /** Whether all conditions hold. */

@@ -24,7 +24,10 @@ public final class SessionOwner {
         return random + endFor(principal);
     }
 
-    /** Returns the suffix of the session ids of {@code principal}; empty for the anonymous principal. */
+    /**
+     * Returns the suffix that marks a session id as owned by {@code principal}: a dash and the hash of the principal. It is empty for the
+     * anonymous principal.
+     */
     public static String endFor(String principal) {
         return principal.equals(ClientCall.ANONYMOUS) ? ANONYMOUS : DASH + hash(principal);
     }
@@ -44,7 +47,7 @@ public final class SessionOwner {
         return !of(session).isEmpty();
     }
 
-    /** Returns the client name qualified with the session's owner, so that it differs from the client names of all other principals. */
+    /** Appends the hash of the session's owner to a client name, so that equal client names of different principals can be told apart. */
     public static String client(String session, String client) {
         // An anonymous session could choose a client name that ends like an owner's suffix. Append a dash then, so that
         // the names differ.

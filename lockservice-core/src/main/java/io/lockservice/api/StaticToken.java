@@ -72,7 +72,7 @@ public record StaticToken(String principal, String hash) {
         return new StaticToken(principal, hash);
     }
 
-    /** The line, without a line feed. */
+    /** Formats this entry as a line of the token file, without a line feed. */
     public String line() {
         return principal + " " + hash;
     }

@@ -28,8 +28,8 @@ public final class Gateway {
     private static final long MAX_RETRY_DELAY_NANOS = 2_000_000_000;
 
     /**
-     * How many times the retry of a large write is postponed while the link from the leader is busy. There is a limit because the link may
-     * stay busy although the write was lost.
+     * The maximum number of times that the retry of a large write is postponed because its answer may be queued on a busy link from the
+     * leader. Without a limit, a lost write would never be retried while the link stays busy.
      */
     private static final int MAX_RETRY_POSTPONEMENTS = 10;
 
@@ -57,12 +57,16 @@ public final class Gateway {
         long number;
 
         /**
-         * The value of {@link Gateway#writeCount} when this write got its number, or when {@link Gateway#resendOldestWrite} last resent it.
+         * The value of {@link Gateway#writeCount} when this write was numbered, or last resent by {@link Gateway#resendOldestWrite}. The
+         * difference from the current count is the number of writes since then.
          */
         long writeCountAtLastSend;
 
         int sentToLeaderId;
+
+        /** The leader's term ({@link Leadership#sequence}) to which this call was last sent. */
         long sentToTermSequence;
+
         long dueAtNanos;
         long retryDelayNanos = FIRST_RETRY_DELAY_NANOS;
         boolean everSent;
@@ -110,8 +114,8 @@ public final class Gateway {
     }
 
     /**
-     * A process raises its incarnation number only by multiples of this value, see {@link #incarnationAbove}. Initial incarnation numbers
-     * are based on seconds since 1970 and are smaller, so two processes never reach the same number.
+     * The increment by which {@link #incarnationAbove} raises an incarnation number. Each process of a replica starts with a different
+     * number, based on seconds since 1970 and so below this value. Adding multiples of this value keeps their numbers different.
      */
     private static final long INCARNATION_MODULUS = 1L << 32;
 
@@ -128,7 +132,7 @@ public final class Gateway {
     /** Open calls by their number in the {@link RequestId}. */
     private final Map<Long, OpenCall> callsByNumber = new HashMap<>();
 
-    private final TreeMap<Long, OpenCall> openWrites = new TreeMap<>();
+    private final TreeMap<Long, OpenCall> openWritesByNumber = new TreeMap<>();
 
     /** Open calls by the time at which {@link #processDueCalls} sends them again or ends them. */
     private final TreeSet<OpenCall> callsByDueTime = new TreeSet<>();
@@ -240,21 +244,21 @@ public final class Gateway {
 
     private void assignNumber(OpenCall call, long number) {
         callsByNumber.remove(call.number);
-        openWrites.remove(call.number);
+        openWritesByNumber.remove(call.number);
         lastCallNumber = number;
         call.incarnation = incarnation;
         call.number = number;
         call.retryPostponementsLeft = 0;
         callsByNumber.put(number, call);
         if (call.call.request() instanceof Request.Write) {
-            openWrites.put(number, call);
+            openWritesByNumber.put(number, call);
             call.writeCountAtLastSend = writeCount;
         }
     }
 
     /** Sends the oldest open write again if more than {@link #RESEND_AFTER_WRITES} writes have arrived since. */
     private void resendOldestWrite(long nowNanos) {
-        Map.Entry<Long, OpenCall> oldest = openWrites.firstEntry();
+        Map.Entry<Long, OpenCall> oldest = openWritesByNumber.firstEntry();
         if (oldest != null && writeCount - oldest.getValue().writeCountAtLastSend > RESEND_AFTER_WRITES) {
             oldest.getValue().writeCountAtLastSend = writeCount;
             sendToLeader(oldest.getValue(), nowNanos);
@@ -280,14 +284,14 @@ public final class Gateway {
         long waitLeftMs = Math.max(0, (call.waitEndsAtNanos - nowNanos) / 1_000_000);
         // The leader may hold a keep-alive until its wait is over, so add that wait to the retry delay. Early retries
         // would be costly, because every session has a keep-alive open.
-        long quietNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
+        long keepAliveWaitNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
         // Retry rarely if this replica leads: the call cannot get lost on a network, and is dropped only under
         // overload.
         long retryDelayNanos = leader == self
-                ? quietNanos + MAX_RETRY_DELAY_NANOS
-                : Math.min(quietNanos + call.retryDelayNanos, MAX_RETRY_DELAY_NANOS);
+                ? keepAliveWaitNanos + MAX_RETRY_DELAY_NANOS
+                : Math.min(keepAliveWaitNanos + call.retryDelayNanos, MAX_RETRY_DELAY_NANOS);
         scheduleRetry(call, retryDelayNanos, nowNanos);
-        long answeredBelow = openWrites.isEmpty() ? lastCallNumber + 1 : openWrites.firstKey();
+        long answeredBelow = openWritesByNumber.isEmpty() ? lastCallNumber + 1 : openWritesByNumber.firstKey();
         RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);
         if (leader == self) {
             host.handleHere(requestId, call.call, waitLeftMs);
@@ -320,8 +324,8 @@ public final class Gateway {
     /**
      * Passes a leader's answer to the client, unless the call is already closed.
      *
-     * <p>One kind of answer is ignored: a refusal that {@linkplain ProblemCode#isBeforeLog did not go through the log}, from a term other
-     * than the one to which the call was last sent. The call may still be executed in that last term.
+     * <p>If the leader or its term has changed since the answered attempt, a refusal that {@linkplain ProblemCode#isBeforeLog did not go
+     * through the log} is ignored, because the new leader may still execute the call.
      *
      * @param number the call's number in its {@link RequestId}
      * @param respond answers the client, given the client's call id
@@ -379,8 +383,8 @@ public final class Gateway {
      * Raises this process's incarnation number if an earlier process of this replica has used a higher one, because the cell would
      * otherwise ignore this process's calls. {@code known} is the replica's highest incarnation whose calls the cell has executed.
      *
-     * <p>Incarnation numbers start at the time at which the data directory was created. So an earlier process can have a higher number if
-     * the clock was behind when the current directory was created.
+     * <p>The first incarnation number is derived from the creation time of the data directory. So an earlier process can have a higher
+     * number if the directory was recreated while the clock was behind.
      */
     public void raiseIncarnationAbove(long known) {
         if (known > incarnation) {
@@ -409,7 +413,7 @@ public final class Gateway {
     private @Nullable OpenCall closeCall(long callId) {
         OpenCall closed = openCalls.remove(callId);
         if (closed != null) {
-            openWrites.remove(closed.number);
+            openWritesByNumber.remove(closed.number);
             callsByNumber.remove(closed.number);
             callsByDueTime.remove(closed);
             closed.limiterPermit.giveBack();

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WritePath {
     /**
-     * Marks a {@link RequestId} as replaced: the leader has told the sending replica to resend the call with a new id. A late retry with
-     * the old id finds this refusal, so the call is not executed twice.
+     * The refusal that the leader stores for a {@link RequestId} after asking the sending replica to resend the call under a new id. It
+     * keeps a late retry with the old id from executing the call a second time.
      */
     private static final Problem OLD_REQUEST_ID_REFUSAL =
             new Problem(ProblemCode.OVERLOADED, "this call was sent again under another number");
@@ -97,9 +97,9 @@ final class WritePath {
     /**
      * Whether this is a new write that the state machine would refuse for lack of permission.
      *
-     * <p>Usually the state machine refuses such a write, after replication. The leader refuses it earlier in two cases: if clients cache,
-     * because the write would invalidate their caches; and if admission control refuses it, because that refusal could reveal how full a
-     * directory is.
+     * <p>Usually the state machine refuses such a write, after replication. The leader checks earlier in two cases. If any client caches,
+     * an unauthorized write must not invalidate its cache. If admission control refuses the write, an unauthorized caller must not see that
+     * refusal, which could reveal how full a directory is.
      */
     private boolean isUnauthorized(PendingCall write) {
         return state.refusalOfCaller(write.call()) != null

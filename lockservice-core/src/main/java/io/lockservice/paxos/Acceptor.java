@@ -28,8 +28,8 @@ final class Acceptor {
     private static final long MAX_SLOTS_AHEAD = 100_000;
 
     /**
-     * The minimum memory budget for values that are accepted but not yet known to be chosen. It applies if the limit of the
-     * {@link LogWindow} is smaller.
+     * Values that are accepted but not yet known to be chosen may always use this much memory, even if the limit of the {@link LogWindow}
+     * is smaller.
      */
     static final long MIN_UNCHOSEN_BUDGET_BYTES = 1 << 20;
 
@@ -52,7 +52,7 @@ final class Acceptor {
     private final LeaseLength leaseLength;
     private long grantedLeaseMs;
     private int leaseHolder;
-    private long leaseEndNanos;
+    private long leaseEndsAtNanos;
 
     Acceptor(int self, Settings settings, PaxosHost host, LogWindow log) {
         this.self = self;
@@ -90,7 +90,10 @@ final class Acceptor {
         }
     }
 
-    /** Ends recovery. A lease of {@code earlierLeaseMs} that was granted before the restart may still be valid. */
+    /**
+     * Ends recovery from the journal. A lease that this acceptor granted before the restart may still be valid, so the acceptor honours it
+     * for another {@code earlierLeaseMs}.
+     */
     void finishRecovery(long earlierLeaseMs, long nowNanos) {
         if (promised.isAbove(journaledPromise)) {
             // The lease may belong to the proposer of the journaled promise, or to the proposer of the higher number.
@@ -103,7 +106,7 @@ final class Acceptor {
 
     /** Whether no other replica has a lease, so that this acceptor may promise a number to {@code candidate}. */
     boolean mayPromiseTo(int candidate, long nowNanos) {
-        return leaseHolder == 0 || leaseHolder == candidate || nowNanos - leaseEndNanos >= 0;
+        return leaseHolder == 0 || leaseHolder == candidate || nowNanos - leaseEndsAtNanos >= 0;
     }
 
     /** Records that this replica was paused for {@code nanos}, which affects the length of the leases that it grants. */
@@ -113,7 +116,7 @@ final class Acceptor {
 
     /** The time until the lease that this acceptor granted is over, 0 if there is none. */
     long leaseRemainingNanos(long nowNanos) {
-        return leaseHolder == 0 ? 0 : Math.max(0, leaseEndNanos - nowNanos);
+        return leaseHolder == 0 ? 0 : Math.max(0, leaseEndsAtNanos - nowNanos);
     }
 
     /** Ends the lease early, because the leader with this proposal number has given it up. */
@@ -198,18 +201,18 @@ final class Acceptor {
     /** Accepts a proposal of the leader in this same replica. */
     void acceptOwnProposal(LogEntry entry, long nowNanos) {
         Check.that(entry.number().equals(promised), "a leader proposes under the number it was promised");
-        grantLeaseToSelf(entry.number(), nowNanos);
+        grantLeaseToSelf(nowNanos);
         Check.that(storeEntry(entry), "a leader's own slots are within reach");
     }
 
-    /** Grants the lease to this replica itself, which leads under {@code number}. */
-    void grantLeaseToSelf(ProposalNumber number, long nowNanos) {
+    /** Grants the leader's lease to this replica itself, while it leads. */
+    void grantLeaseToSelf(long nowNanos) {
         grantLeaseTo(self, settings.get(PAXOS_LEASE_MS), nowNanos);
     }
 
     /**
-     * Grants the lease to {@code leader}. If that leader already has a lease that ends later, that end stays: the leader may miss the new
-     * grant and still rely on the old one.
+     * Grants the lease to {@code leader}. An existing lease of the same leader is never shortened, because the leader may not receive the
+     * new grant and still rely on the old one.
      */
     private void grantLeaseTo(int leader, long leaseMs, long nowNanos) {
         long endNanos = nowNanos + leaseMs * 1_000_000;
@@ -217,8 +220,8 @@ final class Acceptor {
             // The lease from before the restart may belong to this leader, so it must not get shorter.
             leaseHolder = leader;
         }
-        if (leaseHolder != leader || endNanos - leaseEndNanos > 0) {
-            leaseEndNanos = endNanos;
+        if (leaseHolder != leader || endNanos - leaseEndsAtNanos > 0) {
+            leaseEndsAtNanos = endNanos;
         }
         leaseHolder = leader;
     }

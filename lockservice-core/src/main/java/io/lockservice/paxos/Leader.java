@@ -46,14 +46,14 @@ final class Leader {
             resentAtNanosByFollower.put(follower, nowNanos);
         }
 
-        boolean isOlderThan(long nanos, int follower, long nowNanos) {
+        boolean hasElapsedSinceLastSend(long nanos, int follower, long nowNanos) {
             return nowNanos - resentAtNanosByFollower.getOrDefault(follower, sentAtNanos) >= nanos;
         }
     }
 
     /**
-     * The longest time for which a configuration change may hold up commands, while too few of the new voters have the
-     * whole log.
+     * How long a configuration change waits for a majority of the new voters to catch up with the log, before it is abandoned. Commands may
+     * be held up during this wait.
      */
     private static final long MAX_RECONFIGURE_WAIT_NANOS = 1_000_000_000;
 
@@ -84,8 +84,11 @@ final class Leader {
     private long lastAnnouncedAtNanos;
     private long lastAnnouncedSlot;
     private long slotToAnnounceAtOnce;
+
+    /** The slot of a configuration change that is proposed but not chosen yet; 0 if there is none. */
     private long openReconfigurationSlot;
-    private long reconfiguredSlot;
+
+    private long lastChosenReconfigurationSlot;
     private @Nullable Configuration pendingConfiguration;
     private boolean isReconfigurationForced;
     private long reconfigurationRequestedAtNanos;
@@ -127,7 +130,7 @@ final class Leader {
         if (!membership.isVoter() || !(isOwn || proposer.isPreparedFor(membership.configuration()))) {
             return false;
         }
-        reconfiguredSlot = slot;
+        lastChosenReconfigurationSlot = slot;
         sendHeartbeats(nowNanos);
         updateFollowers(nowNanos);
         return true;
@@ -140,7 +143,7 @@ final class Leader {
     boolean isReconfiguring() {
         return pendingConfiguration != null
                 || openReconfigurationSlot != 0
-                || slotKnownToQuorumOf(membership.configuration()) < reconfiguredSlot;
+                || slotKnownToQuorumOf(membership.configuration()) < lastChosenReconfigurationSlot;
     }
 
     /**
@@ -164,13 +167,14 @@ final class Leader {
     }
 
     /**
-     * Whether a majority of {@code next} has everything that was decided before. It would not be enough that old and
-     * new majorities share a voter: that voter may have accepted the last slot without having the ones before it.
+     * Whether a majority of {@code next} has the whole log, which is required before that configuration is proposed. The overlap of old and
+     * new majorities does not ensure this: the shared voter may have accepted the last slot but lack earlier ones.
      */
     private boolean isLogKnownToMajorityOf(Configuration next) {
         return openSlots.isEmpty() && slotKnownToQuorumOf(next) >= nextSlot - 1;
     }
 
+    /** Returns the highest slot up to which a majority of the voters of {@code next} has the chosen log. */
     private long slotKnownToQuorumOf(Configuration next) {
         Map<Integer, Long> known = followers.reachedIn(next);
         known.put(self, learner.durableSlot());
@@ -243,7 +247,7 @@ final class Leader {
         announceChosenSlots(nowNanos);
     }
 
-    /** The time until the commands that wait for a batch need a {@link #flush}; 0 if none wait. */
+    /** Returns the time until the batching delay ends and {@link #flush} must propose the queued commands; 0 if none are delayed. */
     long nanosUntilBatchDue(long nowNanos) {
         return queue.nanosUntilBatchDue(nowNanos);
     }
@@ -345,7 +349,7 @@ final class Leader {
             chosenSlot++;
             if (chosenSlot == openReconfigurationSlot) {
                 openReconfigurationSlot = 0;
-                reconfiguredSlot = chosenSlot;
+                lastChosenReconfigurationSlot = chosenSlot;
             }
             learner.chooseNext();
         }
@@ -360,7 +364,7 @@ final class Leader {
         followers.reached(from, answer.chosenSlot());
         recordResponse(from, answer.round(), answer.leaseMs(), nowNanos);
         if (wasSilent) {
-            resendTo(from, nowNanos);
+            resendOpenSlotsTo(from, nowNanos);
         }
     }
 
@@ -370,7 +374,7 @@ final class Leader {
         }
     }
 
-    private void resendTo(int voter, long nowNanos) {
+    private void resendOpenSlotsTo(int voter, long nowNanos) {
         long round = rounds.at(nowNanos);
         for (OpenSlot slot : openSlots.values()) {
             if (!slot.votes.contains(voter)) {
@@ -402,12 +406,12 @@ final class Leader {
         if (!proposing || !openSlots.isEmpty() || !queue.isEmpty() || pendingConfiguration != null) {
             return 0;
         }
-        long beatInNanos = lastHeartbeatAtNanos + heartbeatMs() * 1_000_000 - nowNanos;
+        long heartbeatInNanos = lastHeartbeatAtNanos + heartbeatMs() * 1_000_000 - nowNanos;
         long cutOffInNanos = leadershipConfirmedAtNanos() + settings.get(PAXOS_LEASE_MS) * 2_000_000 + 1 - nowNanos;
-        long tellInNanos = lastAnnouncedSlot < chosenSlot
+        long announceInNanos = lastAnnouncedSlot < chosenSlot
                 ? lastAnnouncedAtNanos + settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000 - nowNanos
                 : Long.MAX_VALUE;
-        return Math.min(tellInNanos, Math.min(beatInNanos, cutOffInNanos));
+        return Math.min(announceInNanos, Math.min(heartbeatInNanos, cutOffInNanos));
     }
 
     /**
@@ -436,13 +440,14 @@ final class Leader {
     }
 
     /**
-     * Whether a follower responds and should have accepted the value by now. A value that is probably still in flight is not late: on a
-     * slow network a full pipeline takes longer than the retransmission time, and resending would slow the network further.
+     * Whether a responsive follower's vote for the slot is overdue, so that the value must be resent. A value that is probably still in
+     * flight is not late: on a slow network a full pipeline takes longer than the retransmission time, and resending would slow the network
+     * further.
      */
     private boolean isVoteOverdue(OpenSlot slot, int follower, long nowNanos) {
         long retransmitNanos =
                 settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000 + host.lines().delayNanos(follower);
-        return slot.isOlderThan(retransmitNanos, follower, nowNanos)
+        return slot.hasElapsedSinceLastSend(retransmitNanos, follower, nowNanos)
                 && !slot.votes.contains(follower)
                 && !followers.isSilent(follower)
                 && !followers.isOnItsWay(follower, slot.entry.slot(), retransmitNanos, nowNanos);
@@ -451,7 +456,7 @@ final class Leader {
     /** Sends a heartbeat to all followers now, and asks them for an answer. */
     void sendHeartbeats(long nowNanos) {
         lastHeartbeatAtNanos = nowNanos;
-        acceptor.grantLeaseToSelf(number, nowNanos);
+        acceptor.grantLeaseToSelf(nowNanos);
         broadcastHeartbeat(rounds.at(nowNanos), nowNanos);
     }
 

@@ -74,7 +74,7 @@ public final class HandleFields {
         notice(out, event.notice());
     }
 
-    /** Writes what a session is notified of. */
+    /** Writes the payload of a session event, without its sequence number. */
     public static void notice(WireWriter out, SessionEvent.Notice notice) {
         if (notice instanceof SessionEvent.Happened happened) {
             Values.event(out.tag(1), happened.event());

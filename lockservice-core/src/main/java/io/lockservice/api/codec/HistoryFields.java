@@ -55,7 +55,7 @@ public final class HistoryFields {
     static FileVersion readFileVersion(WireReader in) {
         return new FileVersion(
                 Fields.name(in),
-                readConstant(CHANGES_BY_TAG, in),
+                readEnumByTag(CHANGES_BY_TAG, in),
                 Values.kind(in),
                 in.number(),
                 in.number(),
@@ -99,14 +99,14 @@ public final class HistoryFields {
     private static RollbackStep readRollbackStep(WireReader in) {
         return new RollbackStep(
                 Fields.name(in),
-                readConstant(ACTIONS_BY_TAG, in),
+                readEnumByTag(ACTIONS_BY_TAG, in),
                 Values.kind(in),
                 in.number(),
                 Fields.<Condition.Version>optional(in, Values::readConditionVersion),
                 Fields.optional(in, Values::content));
     }
 
-    private static <T> T readConstant(List<T> all, WireReader in) {
+    private static <T> T readEnumByTag(List<T> all, WireReader in) {
         int index = in.tag();
         if (index >= all.size()) {
             throw new WireException("unknown change of a file: " + index);

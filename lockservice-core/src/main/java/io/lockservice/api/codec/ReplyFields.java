@@ -13,20 +13,20 @@ final class ReplyFields {
     private ReplyFields() {}
 
     /**
-     * Writes a {@link Reply.SessionDetail} or a {@link Reply.SessionPage}. A reply that includes principals has a separate tag, which older
-     * replicas do not know. They never receive that tag: principals are recorded only with strict ACLs, which those replicas do not
-     * support.
+     * Writes a {@link Reply.SessionDetail} or a {@link Reply.SessionPage}. A reply that includes principals has its own tag, which older
+     * replicas cannot decode. That is safe: a cell records principals only with strict ACLs, and a cell with such replicas cannot have
+     * strict ACLs.
      */
     static void writeSessionReply(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
-            boolean isPart = detail.part() != null;
-            boolean hasPrincipal = isPart || detail.session().principal() != null;
-            writeSessionSummary(out.tag(isPart ? 40 : hasPrincipal ? 28 : 5), detail.session(), hasPrincipal);
+            boolean isPaged = detail.part() != null;
+            boolean hasPrincipal = isPaged || detail.session().principal() != null;
+            writeSessionSummary(out.tag(isPaged ? 40 : hasPrincipal ? 28 : 5), detail.session(), hasPrincipal);
             Fields.list(out, detail.locks(), Values::writeGrant);
             Fields.list(out, detail.waiting(), WireWriter::text);
             Fields.list(out, detail.ephemerals(), WireWriter::text);
             Fields.list(out, detail.handles(), HandleFields::writeHandleState);
-            writePagingData(out, detail.part(), isPart);
+            writePagingData(out, detail.part(), isPaged);
         } else if (reply instanceof Reply.SessionPage page) {
             boolean hasPrincipal = page.sessions().stream().anyMatch(each -> each.principal() != null);
             Fields.list(
@@ -41,8 +41,8 @@ final class ReplyFields {
         if (reply instanceof Reply.LockState lock) {
             writeLockState(out.tag(lock.part() == null ? 11 : 41), lock, lock.part() != null);
         } else if (reply instanceof Reply.LockPage page) {
-            boolean hasParts = page.locks().stream().anyMatch(each -> each.part() != null);
-            Fields.list(out.tag(hasParts ? 42 : 12), page.locks(), (to, each) -> writeLockState(to, each, hasParts));
+            boolean hasPagingData = page.locks().stream().anyMatch(each -> each.part() != null);
+            Fields.list(out.tag(hasPagingData ? 42 : 12), page.locks(), (to, each) -> writeLockState(to, each, hasPagingData));
             out.optionalText(page.next());
         }
     }
@@ -129,14 +129,14 @@ final class ReplyFields {
         return new Reply.Descendant(Values.readStat(in), in.bool(), Fields.optional(in, Values::content));
     }
 
-    static Reply.SessionDetail readSessionDetail(WireReader in, boolean hasPrincipal, boolean isPart) {
+    static Reply.SessionDetail readSessionDetail(WireReader in, boolean hasPrincipal, boolean isPaged) {
         return new Reply.SessionDetail(
                 readSessionSummary(in, hasPrincipal),
                 Fields.list(in, Values::readGrant),
                 Fields.list(in, WireReader::text),
                 Fields.list(in, WireReader::text),
                 Fields.list(in, HandleFields::readHandleState),
-                readPagingData(in, isPart));
+                readPagingData(in, isPaged));
     }
 
     static Reply.SessionPage readSessionPage(WireReader in, boolean hasPrincipal) {
@@ -224,21 +224,21 @@ final class ReplyFields {
         return new Reply.Waiter(in.text(), in.text(), Values.mode(in), in.number());
     }
 
-    private static void writeLockState(WireWriter out, Reply.LockState lock, boolean hasParts) {
+    private static void writeLockState(WireWriter out, Reply.LockState lock, boolean hasPagingData) {
         out.text(lock.name());
         Fields.optional(out, lock.mode(), Values::mode);
         out.number(lock.lockGeneration());
         Fields.list(out, lock.holders(), ReplyFields::writeHolder);
         Fields.list(out, lock.waiters(), ReplyFields::writeWaiter);
         out.number(lock.delayRemainingMs());
-        writePagingData(out, lock.part(), hasParts);
+        writePagingData(out, lock.part(), hasPagingData);
     }
 
-    static Reply.LockPage readLockPage(WireReader in, boolean hasParts) {
-        return new Reply.LockPage(Fields.list(in, from -> readLockState(from, hasParts)), in.optionalText());
+    static Reply.LockPage readLockPage(WireReader in, boolean hasPagingData) {
+        return new Reply.LockPage(Fields.list(in, from -> readLockState(from, hasPagingData)), in.optionalText());
     }
 
-    static Reply.LockState readLockState(WireReader in, boolean hasParts) {
+    static Reply.LockState readLockState(WireReader in, boolean hasPagingData) {
         return new Reply.LockState(
                 in.text(),
                 Fields.optional(in, Values::mode),
@@ -246,7 +246,7 @@ final class ReplyFields {
                 Fields.list(in, ReplyFields::readHolder),
                 Fields.list(in, ReplyFields::readWaiter),
                 in.number(),
-                readPagingData(in, hasParts));
+                readPagingData(in, hasPagingData));
     }
 
     private static void writeReplicaState(WireWriter out, Reply.ReplicaState replica) {

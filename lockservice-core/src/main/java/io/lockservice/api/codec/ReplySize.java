@@ -16,16 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Defines the size limits of a reply, and estimates the size of its parts as JSON. All numbers are bytes. */
 public final class ReplySize {
-    /**
-     * The size limit for one page of a list. A page may exceed it by one entry. The limit on what a transaction may
-     * read is never lower than this.
-     */
+    /** The size limit for one page of a list. A page may exceed it by one entry. A transaction may always read at least this many bytes. */
     public static final int PAGE_BYTES = 1 << 20;
 
     /** The maximum size of a reply that is not split into pages: a whole session, a whole lock, one service, the events of one revision. */
     public static final int MOST_BYTES = 4 << 20;
 
-    /** The size limit for the events in the reply to a keep-alive. The event that reaches it is the reply's last. */
+    /** The size limit for the events in the reply to a keep-alive. A reply may exceed it by one event. */
     public static final int SESSION_EVENTS_BYTES = 64 << 10;
 
     private static final int LOCK_OR_HANDLE_BYTES = 150;

@@ -32,7 +32,7 @@ public record Event(
         long time,
         @Nullable String principal,
         @Nullable String client) {
-    /** An event without a time. */
+    /** Creates an event without a time, principal and client name. */
     public Event(
             long revision,
             int index,
@@ -45,7 +45,7 @@ public record Event(
         this(revision, index, type, name, stat, session, token, readAcl, 0, null, null);
     }
 
-    /** An event without an ACL. */
+    /** Creates an event without a read ACL, time, principal and client name. */
     public Event(
             long revision,
             int index,

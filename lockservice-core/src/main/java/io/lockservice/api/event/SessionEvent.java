@@ -19,7 +19,7 @@ public record SessionEvent(long seq, Notice notice) {
     public record Happened(Event event) implements Notice {}
 
     /**
-     * The session lost a lock that it held, or the queue entry of a request with {@code keepPlace}.
+     * The session lost a lock that it held, or lost a place in a lock's queue that it had requested with {@code keepPlace}.
      *
      * @param name the lock's node
      * @param token the grant's token, or 0 for a queue entry

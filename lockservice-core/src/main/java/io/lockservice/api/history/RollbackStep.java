@@ -26,7 +26,10 @@ public record RollbackStep(
         CREATE,
         UPDATE,
         DELETE,
-        /** The node stays although it did not exist at the target moment, because its lock is in use or it has children that stay. */
+        /**
+         * The node did not exist at the target moment, but the rollback does not delete it: its lock is in use, or it has children that are
+         * kept.
+         */
         KEEP;
 
         /** The name in JSON. */

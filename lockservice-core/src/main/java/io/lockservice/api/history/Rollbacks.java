@@ -16,8 +16,8 @@ public final class Rollbacks {
     /**
      * Builds the first transaction of a plan. The transaction fails if any of its nodes has changed since the plan was made.
      *
-     * <p>It reads each node before deleting it, so that the reply alone tells what was done. A retried rollback relies on that: it gets the
-     * stored reply of the first attempt, but no longer has that attempt's plan.
+     * <p>The transaction reads the stat of each node before deleting it, so that its reply names the deleted nodes. A retried rollback
+     * needs those names to report what was done: it gets the stored reply of the first attempt, but not that attempt's plan.
      */
     public static Request.Transaction transaction(Reply.RollbackPlan plan) {
         List<Request> operations = new ArrayList<>();

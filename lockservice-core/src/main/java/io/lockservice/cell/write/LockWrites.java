@@ -66,7 +66,7 @@ final class LockWrites {
                 && node.lock().isCompatible(request.mode())) {
             return reclaim(name, reclaimed, newWaiter, change);
         }
-        return acquireExisting(request, newWaiter, change);
+        return acquireOnExistingNode(request, newWaiter, change);
     }
 
     /**
@@ -123,7 +123,7 @@ final class LockWrites {
     }
 
     /** Acquires the lock of an existing node for a session that does not hold it. The session may already be in the queue. */
-    private Reply acquireExisting(Request.Acquire request, Lock.Waiting newWaiter, Change change) {
+    private Reply acquireOnExistingNode(Request.Acquire request, Lock.Waiting newWaiter, Change change) {
         Name name = request.name();
         boolean waits = request.waitMs() > 0 || request.keepPlace();
         Lock lock = state.namespace().at(name).lock();
@@ -216,7 +216,7 @@ final class LockWrites {
         }
     }
 
-    /** Ends a lock-delay that has passed, unless it has already ended. */
+    /** Removes a lock-delay whose time is up. Does nothing if the delay was already removed. */
     void endDelay(Command.EndLockDelay command, Change change) {
         Node node = state.namespace().find(command.name());
         Lock.Delay delay = node == null ? null : node.lock().delayOf(command.token());

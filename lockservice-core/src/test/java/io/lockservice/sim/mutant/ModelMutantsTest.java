@@ -99,7 +99,7 @@ final class ModelMutantsTest {
                     new Mutant(
                             "a later grant shortens a lease",
                             "paxos/Acceptor",
-                            "endNanos - leaseEndNanos > 0",
+                            "endNanos - leaseEndsAtNanos > 0",
                             "true")),
             new Caught(
                     "paxos.AcceptorTest",

@@ -141,7 +141,7 @@ final class Mutants {
             new Mutant(
                     "an acceptor breaks the lease it granted",
                     "paxos/Acceptor",
-                    "return leaseHolder == 0 || leaseHolder == candidate || nowNanos - leaseEndNanos >= 0;",
+                    "return leaseHolder == 0 || leaseHolder == candidate || nowNanos - leaseEndsAtNanos >= 0;",
                     "return true;"),
             new Mutant(
                     "a leader overestimates its lease",

@@ -132,8 +132,11 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private long finalJournalSequence;
 
-    private boolean hasHadAcls;
+    private boolean hasEverHadAcls;
+
+    /** How far the time in the replicated state is ahead of this replica's wall clock. */
     private volatile long cellTimeAheadMs;
+
     private volatile ReplicaStatus status;
     private volatile Configuration configuration;
     private String loggedMembers = "";
@@ -164,7 +167,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.onFailure = onFailure;
         this.leaderLog = new LeaderLog(replica.id());
         this.versionLog = new VersionLog(replica.id());
-        this.hasHadAcls = replica.hasAcls();
+        this.hasEverHadAcls = replica.hasAcls();
         this.status = replica.status();
         this.configuration = replica.configuration();
     }
@@ -198,6 +201,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** The journal, the network and the checkpoint storage through which a driver carries out effects. */
     public record Parts(LogStore store, PeerLink peers, CheckpointStorage checkpoints) {}
 
+    /** Starts running the replica on its event loop. */
     public void start() {
         context.runOnContext(started -> {
             loopThread = Thread.currentThread();
@@ -247,7 +251,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         addInput(new Input.DiskRoomChanged(room));
     }
 
-    /** Tells the replica whether the disk has room for an extra checkpoint, before one is due. Call on the event loop. */
+    /** Tells the replica whether the disk has enough free space to take a checkpoint ahead of schedule. Call on the event loop. */
     public void onSpareDiskRoomChanged(boolean hasSpareRoom) {
         addInput(new Input.SpareRoomChanged(hasSpareRoom));
     }
@@ -353,7 +357,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             if (stopped) {
                 checkpointWaits.giveUp(STOPPING_REASON);
             } else {
-                serveCheckpointWaits();
+                answerCheckpointWaiters();
             }
         });
         return () -> context.runOnContext(moved -> checkpointWaits.remove(revision, taken));
@@ -364,7 +368,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         return checkpointWaits.progress(revision);
     }
 
-    private void serveCheckpointWaits() {
+    private void answerCheckpointWaiters() {
         if (!checkpointWaits.isEmpty()) {
             checkpointWaits.serve(
                     new CheckpointWaits.Seen(
@@ -415,7 +419,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public boolean mayRead(Name name, String principal) {
-        return !hasHadAcls || replica.mayRead(name, principal);
+        return !hasEverHadAcls || replica.mayRead(name, principal);
     }
 
     @Override
@@ -430,7 +434,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public boolean mayRead(Event event, String principal) {
-        return !hasHadAcls || replica.state().mayRead(event, principal);
+        return !hasEverHadAcls || replica.state().mayRead(event, principal);
     }
 
     @Override
@@ -596,10 +600,10 @@ public final class ReplicaDriver implements ReplicaCalls {
         if (shouldReadSocketsFirst()) {
             stepScheduled = true;
             long stallMs = (clocks.nanos() - lastStepAtNanos) / 1_000_000;
-            long listenMs =
+            long stepDelayMs =
                     Math.min(MAX_STEP_DELAY_AFTER_STALL_MS, Math.max(MIN_STEP_DELAY_AFTER_STALL_MS, stallMs / 10));
             vertx.setTimer(
-                    listenMs,
+                    stepDelayMs,
                     listened -> ClientSockets.awaitTurn(vertx)
                             .onComplete(read -> context.runOnContext(here -> runIteration())));
             return;
@@ -614,7 +618,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             warnIfHeapIsNearlyFull();
             divergenceHandler.applied(status.appliedSlot());
             revisionWaits.reached(status.revision());
-            serveCheckpointWaits();
+            answerCheckpointWaiters();
         } catch (CommandFailed failed) {
             failAfterFinalSync(failed);
         } catch (RuntimeException | Error broken) {
@@ -651,7 +655,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private List<Effect> stepReplica() {
         List<Effect> effects = replica.step(takeInputs(), clocks.nanos(), clocks.wallMs());
         cellTimeAheadMs = replica.state().timeMs() - clocks.wallMs();
-        hasHadAcls = hasHadAcls || replica.hasAcls();
+        hasEverHadAcls = hasEverHadAcls || replica.hasAcls();
         if (!replica.identity().id().equals(status.cellId())) {
             peers.cellId(replica.identity().id());
         }
@@ -751,8 +755,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /**
-     * Passes a checkpoint chunk that was read for a peer to the replica. If the newest checkpoint is unreadable, also asks the replica to
-     * take a new one.
+     * Hands the replica a checkpoint chunk from disk, which a peer has requested. If the newest checkpoint is unreadable, also asks the
+     * replica to take a new one.
      */
     private void onChunkRead(int peer, Chunk chunk) {
         CheckpointStorage.Stored newest = checkpoints.newest();

@@ -55,7 +55,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     private final AtomicLong queuedBytes = new AtomicLong();
     private LongConsumer durableCallback = sequence -> {};
     private Consumer<Throwable> failureCallback = cause -> {};
-    private LongConsumer durationCallback = nanos -> {};
+    private LongConsumer appendDurationListener = nanos -> {};
     /** The message of the last failed read. Only the reading thread uses it. */
     private String lastReadError = "";
 
@@ -90,7 +90,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
 
     /** Passes the duration of each append, in nanoseconds, to {@code appended}. Call this before {@link #start}. */
     public void setAppendDurationListener(LongConsumer appended) {
-        durationCallback = appended;
+        appendDurationListener = appended;
     }
 
     /**
@@ -165,8 +165,8 @@ public final class JournalWriter implements LogStore, AutoCloseable {
 
     /**
      * Appends what was submitted before, runs its callbacks, and closes the journal. An append that waits for disk space is abandoned,
-     * which is safe because nothing in it was acknowledged. Blocks until the writer's threads have ended. If the callback executor blocks
-     * until its thread has run a callback, calling this from that thread can deadlock.
+     * which is safe because nothing in it was acknowledged. Blocks until the writer's threads have ended. Do not call this on the callback
+     * thread if the callback executor is synchronous: the writer and that thread could wait for each other.
      */
     @Override
     public void close() {
@@ -231,7 +231,7 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         journal.append(batch);
         long nanos = System.nanoTime() - start;
         updateCounters(batch.size(), nanos);
-        durationCallback.accept(nanos);
+        appendDurationListener.accept(nanos);
         queuedBytes.addAndGet(-bytes);
         long upToSequence = sequence;
         callbacks.execute(() -> {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@code /v1/locks}: acquires, releases and shows locks. If {@code hasTeamRights} is true, the state machine checks the caller's
- * permission to force a release. Otherwise only operators may force one.
+ * Handles {@code /v1/locks}: acquires, releases and shows locks. {@code hasTeamRights} says whether callers other than operators can have
+ * the permission to force a release. If so, the state machine checks that permission.
  */
 public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaView replica) {
     /**
@@ -75,6 +75,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                 name, mode, waitMs, keepPlace, create, note == null ? "" : note, lockDelayMs, reclaimedSequencer);
     }
 
+    /** Releases the session's lock or removes its queue entry. With {@code force}, takes the lock from all its holders. */
     public void release(Exchange exchange) {
         Query query = exchange.queryOfNode();
         boolean force = query.flag("force");
@@ -99,6 +100,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                 (json, released) -> json.writeBooleanField(released.withdrawn() ? "withdrawn" : "released", true));
     }
 
+    /** Replies with the holders and waiters of one lock. */
     public void show(Exchange exchange) {
         Query query = exchange.queryOfNode();
         int entries = parseMaxEntries(query);
@@ -136,6 +138,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                 .anyMatch(session -> replica.originOf(session) == null);
     }
 
+    /** Replies with a page of the locks that are in use. */
     public void list(Exchange exchange) {
         Query query = exchange.query();
         String prefix = query.text("prefix");
@@ -151,7 +154,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
 
     /**
      * Replies with a page of locks. If a page is empty and more follow, this replica reads the next page itself, because the cursor of an
-     * empty page may name a lock that the caller may not read.
+     * empty page could reveal the name of a lock that the caller has no permission to read.
      */
     private void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
         exchange.read(request, maxStaleMs, Reply.LockPage.class, (answer, page) -> {
