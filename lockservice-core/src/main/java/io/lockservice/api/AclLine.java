@@ -3,7 +3,7 @@ package io.lockservice.api;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds lines in an ACL file that do not mean what their author intended. */
+/** Detects likely mistakes in a line of an ACL file, which must be the name of exactly one principal. */
 public final class AclLine {
     /**
      * Matches typical mistakes in a line: list separators, wildcards, comment markers, and characters that a wrong encoding leaves behind.

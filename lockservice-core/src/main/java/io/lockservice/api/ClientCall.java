@@ -4,11 +4,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request with the values of its headers.
+ * A client's request together with its context, such as the caller, the session and the idempotency key.
  *
  * @param request the request
  * @param principal the caller; {@code anonymous} if the cell has no security settings
- * @param session the session from the header or of {@code handle}, or null
+ * @param session the id of the session that the request's header names, or that owns {@code handle}; null if there is none
  * @param idempotency the idempotency key, or null
  * @param sequencer a write is refused unless this sequencer is valid when the write is applied; null for no such check
  * @param handle the handle through which the node is accessed, or null
@@ -72,7 +72,7 @@ public record ClientCall(
         this(request, principal, session, idempotency, sequencer, null);
     }
 
-    /** The principal of a call by an operator, to whom no ACL applies. */
+    /** Returns {@code name} with the prefix that marks a principal as an operator. No ACL applies to an operator. */
     public static String operator(String name) {
         return OPERATOR_PREFIX + name;
     }
@@ -122,7 +122,10 @@ public record ClientCall(
         return new ClientCall(request, principal, session, idempotency, sequencer, handle, actor, id);
     }
 
-    /** Returns an earlier idempotency key whose outcome the cell may drop, or null. See {@link Idempotency#forget}. */
+    /**
+     * Returns the idempotency key of an earlier call that the client will not retry, or null. The cell may drop the outcome that it has
+     * stored for that key. See {@link Idempotency#forget}.
+     */
     public @Nullable String keyToForget() {
         return idempotency == null ? null : idempotency.forget();
     }
@@ -150,7 +153,7 @@ public record ClientCall(
      */
     public record Idempotency(
             String key, long fingerprint, @Nullable String forget) {
-        /** Creates a value without {@link #forget}, so the cell is not asked to drop the outcome of an earlier call. */
+        /** Creates an idempotency key whose {@link #forget} is null. */
         public Idempotency(String key, long fingerprint) {
             this(key, fingerprint, null);
         }

@@ -13,6 +13,9 @@ public record Condition(java.util.@Nullable List<Version> match, boolean mustBeA
     /** The condition that always holds. */
     public static final Condition NONE = new Condition(null, false, false);
 
-    /** The version of a file, as its HTTP {@code ETag} has it: the node's instance and its content generation. */
+    /**
+     * The version of a file, as its HTTP {@code ETag} has it: the node's {@linkplain Stat#instance instance number} and its content
+     * generation.
+     */
     public record Version(long instance, long contentGeneration) {}
 }

@@ -41,8 +41,8 @@ public final class Content {
     }
 
     /**
-     * Same as {@link #limitFor}, for a write over HTTP. A znode may then exceed {@code configured} only up to {@code maxBodyBytes}, the
-     * cell's {@code http.maxBodyBytes}.
+     * Returns the maximum size of the file {@code name} in a write over HTTP. This is {@link #limitFor}, capped at {@code maxBodyBytes}
+     * (the cell's {@code http.maxBodyBytes}), but never less than {@code configured}.
      */
     public static int limitInBody(Name name, int configured, int maxBodyBytes) {
         return Math.max(configured, Math.min(maxBodyBytes, limitFor(name, configured)));

@@ -7,9 +7,9 @@ package io.lockservice.api;
  * @param mode how it is held
  * @param session the session that holds it
  * @param sequencer proves the grant to others
- * @param token unique in the cell; grows with every grant
- * @param lockGeneration the node's lock generation
- * @param instance the node's instance
+ * @param token the fencing token, which is unique in the cell and grows with every grant
+ * @param lockGeneration the node's lock generation, which grows whenever the free lock is acquired
+ * @param instance the node's instance number, which distinguishes it from earlier nodes with the same name
  */
 public record Grant(
         String name,

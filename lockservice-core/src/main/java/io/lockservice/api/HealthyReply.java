@@ -1,6 +1,6 @@
 package io.lockservice.api;
 
-/** Decides which HTTP replies pass a health check. The cell's checks and those that a program runs both use this class. */
+/** Decides which HTTP replies pass a health check. The same rule applies whether the cell or a client runs the check. */
 public final class HealthyReply {
     private HealthyReply() {}
 

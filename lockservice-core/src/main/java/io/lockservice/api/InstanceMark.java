@@ -4,9 +4,9 @@ import io.lockservice.text.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of marks of a service instance. A mark is a file next to the instance's file, for data that the instance's program must not
- * overwrite, or that its callers must not see. The mark's name is a prefix followed by the instance's id. As a separate file in the
- * service's directory, a mark has the ACLs of the service, and stays when the program registers again.
+ * The kinds of sidecar files, called <i>marks</i>, that can be stored next to the file of a service instance. A mark holds data that the
+ * instance's program must not overwrite, or that its callers must not see. The mark's name is a prefix followed by the instance's id. As a
+ * separate file in the service's directory, a mark has the ACLs of the service, and stays when the program registers again.
  */
 public enum InstanceMark {
     /** Marks an instance that an operator or the service's team has drained. */
@@ -17,7 +17,7 @@ public enum InstanceMark {
     /** The HTTP headers that the cell's health check sends. The instance's program writes them, and others cannot read them. */
     HEADERS(".headers:");
 
-    private static final int INSTANCE_DEPTH = 3;
+    private static final int INSTANCE_FILE_DEPTH = 3;
 
     private final String prefix;
 
@@ -27,7 +27,7 @@ public enum InstanceMark {
 
     /** Returns the kind of mark that the file {@code name} holds, or null if that file is not a mark of a service instance. */
     public static @Nullable InstanceMark of(Name name) {
-        if (name.isIn("services") && name.depth() == INSTANCE_DEPTH) {
+        if (name.isIn("services") && name.depth() == INSTANCE_FILE_DEPTH) {
             for (InstanceMark each : values()) {
                 if (name.leaf().startsWith(each.prefix)) {
                     return each;
@@ -37,10 +37,13 @@ public enum InstanceMark {
         return null;
     }
 
-    /** Whether {@code name} is reserved: it is the name of a {@link #DRAIN} or {@link #CHECK} mark, or is below such a name. */
+    /**
+     * Whether {@code name} is a {@link #DRAIN} or {@link #CHECK} file, or is below one. Writes to these names are restricted, because the
+     * files decide whether an instance gets traffic.
+     */
     public static boolean reserves(Name name) {
         Name at = name.isIn("services") ? name : null;
-        while (at != null && at.depth() > INSTANCE_DEPTH) {
+        while (at != null && at.depth() > INSTANCE_FILE_DEPTH) {
             at = at.parent();
         }
         InstanceMark mark = at == null ? null : of(at);

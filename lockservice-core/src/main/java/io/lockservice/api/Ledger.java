@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param contentWrites how often the content was replaced
  * @param attributeWrites how often the attributes were changed without the content
  * @param childrenCreated how many children were ever created. It is the number of the next sequential child
- * @param untilEmpty whether the cell deletes the node a while after its last child
+ * @param untilEmpty whether the cell deletes the node a while after its last child was deleted
  * @param attributes strings that the cell does not interpret, ordered by their keys
  */
 public record Ledger(
@@ -46,7 +46,10 @@ public record Ledger(
     /** The number of different versions that a znode can have: all 32-bit values except -1, which means "any version" in ZooKeeper. */
     private static final long ZNODE_VERSION_COUNT = (1L << Integer.SIZE) - 1;
 
-    /** Returns the ledger of a newly created node. {@code instance} is the node's {@link Stat#instance}. */
+    /**
+     * Returns the ledger of a newly created node. {@code instance} is the node's {@link Stat#instance}, which becomes the initial value of
+     * both revisions.
+     */
     public static Ledger created(long instance, boolean untilEmpty, Map<String, String> attributes) {
         return new Ledger(instance, instance, 0, 0, 0, untilEmpty, applyAttributeChanges(Map.of(), attributes));
     }
@@ -56,8 +59,8 @@ public record Ledger(
         if (stat.ledger() != null) {
             return stat.ledger();
         }
-        // Detect a node that was restored from a backup. A restore raises the node's generations to its instance
-        // number, so they no longer count its changes from the start.
+        // Detect a node that was restored from a backup. Its generations restart at its instance number, so they cannot
+        // be used directly as counts of its changes.
         boolean isRestored = stat.aclGeneration() >= stat.instance() && stat.instance() > Integer.MAX_VALUE;
         boolean isFile = stat.kind() == NodeKind.FILE;
         return new Ledger(

@@ -37,8 +37,8 @@ public record Name(String path) implements Comparable<Name> {
     /** The index in a path at which the cell's name begins, after {@code /ls/}. */
     private static final int CELL_NAME_START = 4;
 
-    /** The maximum number of UTF-8 bytes per {@code char}. A code point with four bytes takes two {@code char}s, so it stays below this. */
-    private static final int MAX_CHAR_BYTES = 3;
+    /** The maximum number of UTF-8 bytes per {@code char}. It is not 4, because a code point with four bytes takes two {@code char}s. */
+    private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
 
     /** The root of a cell: {@code /ls/<cell>}. */
     public static Name root(String cell) {
@@ -52,7 +52,7 @@ public record Name(String path) implements Comparable<Name> {
      */
     public static Name parse(String text, String cell) {
         if (!text.startsWith("/ls/")) {
-            throw badNameException("a name starts with /ls/<cell>; this is '" + shorten(text) + "'");
+            throw badNameException("a name starts with /ls/<cell>; this is '" + truncateForMessage(text) + "'");
         }
         boolean isZnode = isIn(text, ZNODES);
         int components = countComponents(text);
@@ -85,7 +85,7 @@ public record Name(String path) implements Comparable<Name> {
      */
     private static boolean exceedsBytes(String text, int start, int end, int bytes) {
         int chars = end - start;
-        return chars > bytes || (chars * MAX_CHAR_BYTES > bytes && Utf8.length(text.substring(start, end)) > bytes);
+        return chars > bytes || (chars * MAX_UTF8_BYTES_PER_CHAR > bytes && Utf8.length(text.substring(start, end)) > bytes);
     }
 
     private static int countComponents(String text) {
@@ -166,8 +166,8 @@ public record Name(String path) implements Comparable<Name> {
      * Same as {@link #parent}, but skips ancestors that have more than {@link #MAX_COMPONENTS} components. Returns null for the cell's
      * root.
      *
-     * <p>Use it to search the ancestors for something that {@linkplain #isLong over-long} names cannot have, such as an ACL rule. A search
-     * with {@link #parent} would copy a deep name up to a thousand times.
+     * <p>Use it to walk up the tree, for example to find an ACL rule: the skipped names are {@linkplain #isLong too deep} to have one. A
+     * znode can have a thousand ancestors, and {@link #parent} would create a string for each.
      */
     public @Nullable Name shallowParent() {
         int slash = 0;
@@ -230,7 +230,7 @@ public record Name(String path) implements Comparable<Name> {
             char left = path.charAt(i);
             char right = other.path.charAt(i);
             if (left != right) {
-                return sortRank(left) - sortRank(right);
+                return utf8SortKey(left) - utf8SortKey(right);
             }
         }
         return path.length() - other.path.length();
@@ -242,7 +242,7 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /** Sorts surrogates after all other characters, as in UTF-8. */
-    private static int sortRank(char c) {
+    private static int utf8SortKey(char c) {
         return Character.isSurrogate(c) ? c + 0x10000 : c;
     }
 
@@ -250,7 +250,7 @@ public record Name(String path) implements Comparable<Name> {
         return Character.isISOControl(codePoint) || (codePoint >= 0xD800 && codePoint <= 0xDFFF);
     }
 
-    private static String shorten(String text) {
+    private static String truncateForMessage(String text) {
         return text.length() <= 60 ? text : text.substring(0, 60) + "...";
     }
 

@@ -15,8 +15,9 @@ import io.lockservice.client.txn.TransactionResult;
  * {@link IllegalArgumentException}.
  *
  * <p>Before it sends anything, the client checks the steps of both lists against the session's other locks. An acquire step fails the
- * commit with {@link io.lockservice.client.LockHeldException} if the session already holds or waits for that lock, unless both requests are
- * shared and need no wait. A release step fails it with {@code not-held} if the lock is known to be released or lost.
+ * commit with {@link io.lockservice.client.LockHeldException} if the session already holds or waits for that lock. The exception is a
+ * shared request that can join the session's shared hold at once. A release step fails it with {@code not-held} if the lock is known to be
+ * released or lost.
  *
  * <p>If the commit is cancelled after it was sent, or its outcome is unknown, the client releases every lock that a step names, and makes
  * sure that the cell does not execute the transaction later. The other steps may have been executed.

@@ -19,8 +19,9 @@ import io.vertx.core.Future;
  * <p>A holder that requests the write lock waits for itself. It fails with {@code deadlock} only if both requests have the same actor and
  * the wait has no limit.
  *
- * <p>The cell knows only the actor of a session's first reader. So it misses a deadlock that involves a later reader, and may report a
- * false deadlock for the first reader. A writer enters the cell's queue only when the readers of its own session have finished.
+ * <p>Since the readers of a session share one grant, the cell knows only the actor of the first reader. So it misses a deadlock that
+ * involves a later reader, and may report a false deadlock for the first reader. A writer enters the cell's queue only when the readers of
+ * its own session have finished.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class SharedLock {
@@ -153,8 +154,9 @@ public final class SharedLock {
         }
 
         /**
-         * Blocks until the lock is held, for a {@code try} statement in which this thread releases it. Fails as {@link LockRequest#await}
-         * does, and with {@code deadlock} if this thread would wait for itself, directly or through other threads.
+         * Blocks until the lock is held. Use it in a try-with-resources statement, so that the same thread releases the lock. Fails as
+         * {@link LockRequest#await} does, and with {@code deadlock} if this thread would wait for itself, directly or through other
+         * threads.
          */
         public HeldLock hold() throws InterruptedException {
             return hold(LockOptions.exclusive());

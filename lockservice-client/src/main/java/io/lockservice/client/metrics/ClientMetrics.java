@@ -24,8 +24,8 @@ import java.util.function.ToLongFunction;
  * Micrometer metrics of one client. Bind them to your own registry; there is no global one. All names start with
  * {@code lockservice.client.}, and {@code docs/reference/metrics.md} lists them.
  *
- * <p>If bound to several registries, each has all metrics. Bind them before you use the client, because earlier events
- * are not counted.
+ * <p>You can bind the metrics to several registries, and each registry then has all of them. Bind them before you use the client, because
+ * earlier events are not counted.
  */
 public final class ClientMetrics implements MeterBinder {
     private static final String PREFIX = "lockservice.client.";

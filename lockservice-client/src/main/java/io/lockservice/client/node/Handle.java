@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * calls fail with {@code no-such-node} after the node was deleted, and with {@code permission-denied} if the handle was not opened in the
  * mode that the call needs. Thread-safe. Every call can be cancelled.
  *
- * <p>After a call has failed because the session has ended, all later calls fail too. So the end of a session cuts off a sequence of calls,
- * but leaves no gap in it.
+ * <p>After a call has failed because the session has ended, all later calls fail too. So the end of a session never causes one call of a
+ * sequence to be skipped while a later one succeeds.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class Handle {
@@ -51,7 +51,7 @@ public final class Handle {
     private final boolean created;
     private final Stat stat;
 
-    private final Set<Call<?>> callsInProgress = new LinkedHashSet<>();
+    private final Set<TrackedCall<?>> callsInProgress = new LinkedHashSet<>();
     private volatile @Nullable LockServiceException unusableReason;
     private volatile @Nullable String fencingSequencer;
     private @Nullable HeldLock heldLock;
@@ -152,10 +152,10 @@ public final class Handle {
 
     /**
      * Acquires the node's lock for the session, and waits for it as long as the options {@code lock} allow. If the call is cancelled, the
-     * queue entry is removed. The lock belongs to the session, and stays held after the handle is closed.
+     * request leaves the lock's wait queue. The lock belongs to the session, and stays held after the handle is closed.
      *
-     * <p>If this handle already has the lock in this mode, the result is the same hold. While the session is in jeopardy, the call first
-     * waits until it is known whether the handle still has the lock, but no longer than {@code lock} allows.
+     * <p>If this handle already has the lock in this mode, the result is the same {@link HeldLock} as before. While the session is in
+     * jeopardy, the call first waits until it is known whether the handle still has the lock, but no longer than {@code lock} allows.
      */
     public Pending<HeldLock> acquireAsync(LockOptions lock) {
         return startTrackedCall(() -> {
@@ -345,7 +345,7 @@ public final class Handle {
     }
 
     private <T> Pending<T> startTrackedCall(Supplier<Pending<T>> work) {
-        Call<T> call = new Call<>(work);
+        TrackedCall<T> call = new TrackedCall<>(work);
         return new Pending<>(
                 loop.call(call::start),
                 () -> loop.execute(() -> call.abort(new CancellationException("the call was cancelled"))));
@@ -434,13 +434,13 @@ public final class Handle {
         }
     }
 
-    /** A call in progress, which can be cancelled or poisoned. */
-    private final class Call<T> {
+    /** A call in progress on this handle. The caller can cancel it, and {@link Handle#poison} aborts it. */
+    private final class TrackedCall<T> {
         private final Supplier<Pending<T>> work;
         private final Promise<T> promise = Promise.promise();
         private @Nullable Pending<T> pending;
 
-        Call(Supplier<Pending<T>> work) {
+        TrackedCall(Supplier<Pending<T>> work) {
             this.work = work;
         }
 

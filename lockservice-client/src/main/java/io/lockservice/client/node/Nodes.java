@@ -58,10 +58,10 @@ public final class Nodes {
         session.addOwnListener(new SessionWatcher());
     }
 
-    /** The files and directories for {@code session}; always the same object. */
+    /** Returns the file API of {@code session}. Each call for the same session returns the same object. */
     public static Nodes of(Session session) {
-        // A session with a cache created its OwnWrites earlier, to track all of its writes. So this line creates one
-        // only for a session without a cache.
+        // OwnWrites tracks the session's writes, so that its cache is not stale. A session with a cache already has
+        // one, which recipe() returns. For any other session, it is created here.
         OwnWrites ownWrites = session.recipe(OwnWrites.class, from -> new OwnWrites(from.cell()));
         return session.recipe(Nodes.class, from -> new Nodes(from, ownWrites));
     }
@@ -74,7 +74,7 @@ public final class Nodes {
      */
     public Pending<Handle> open(String name, OpenOptions options) {
         return withParsedName(name, node -> {
-            Opening opening = new Opening(node, options);
+            OpenHandleRequest opening = new OpenHandleRequest(node, options);
             return new Pending<>(loop.call(opening::start), () -> loop.execute(opening::cancel));
         });
     }
@@ -103,8 +103,8 @@ public final class Nodes {
     }
 
     /**
-     * Same as {@link #setContents(String, byte[])}, but fails with {@code generation-mismatch} if the file has changed since
-     * {@code expected}.
+     * Same as {@link #setContents(String, byte[])}, but fails with {@code generation-mismatch} if the file has changed since the stat
+     * {@code expected} was read.
      */
     public Pending<Stat> setContents(String name, byte[] content, Stat expected) {
         return write(
@@ -122,8 +122,8 @@ public final class Nodes {
     }
 
     /**
-     * Creates a file whose name is {@code prefix} and ten digits. The number is larger than that of every earlier file in its directory,
-     * which must exist, and must not be the root. {@link Stat#name} has the whole name.
+     * Creates a file whose name is {@code prefix} and ten digits. The digits are a sequence number that grows with each file in the
+     * directory. The directory must exist, and must not be the root. {@link Stat#name} has the whole name.
      *
      * @param ephemeral as in {@link #createFile}
      */
@@ -172,7 +172,7 @@ public final class Nodes {
 
     static Contents toContents(Seen seen) {
         if (!(seen instanceof Seen.Node node)) {
-            throw exceptionFor(seen);
+            throw toReadException(seen);
         }
         if (node.content() == null) {
             throw new LockServiceException(
@@ -186,17 +186,17 @@ public final class Nodes {
         if (seen instanceof Seen.Node node) {
             return node.stat();
         }
-        throw exceptionFor(seen);
+        throw toReadException(seen);
     }
 
     static Directory toDirectory(Seen seen) {
         if (seen instanceof Seen.Listing listing) {
             return listing.directory();
         }
-        throw exceptionFor(seen);
+        throw toReadException(seen);
     }
 
-    private static LockServiceException exceptionFor(Seen seen) {
+    private static LockServiceException toReadException(Seen seen) {
         return seen instanceof Seen.Absent absent
                 ? new LockServiceException(
                         absent.problem().code(), absent.problem().detail())
@@ -249,14 +249,14 @@ public final class Nodes {
         dropFromCache(WriteScope.EVERYTHING);
     }
 
-    /** A handle that is being opened. */
-    private final class Opening {
+    /** A request in progress to open a handle. If the caller cancels it, the handle is closed as soon as the cell returns it. */
+    private final class OpenHandleRequest {
         private final Name name;
         private final OpenOptions options;
         private final Promise<Handle> promise = Promise.promise();
         private final long startedAtNanos = loop.elapsedNanos();
 
-        Opening(Name name, OpenOptions options) {
+        OpenHandleRequest(Name name, OpenOptions options) {
             this.name = name;
             this.options = options;
         }

@@ -29,7 +29,7 @@ public record OpenOptions(
         long lockDelayMs) {
 
     /**
-     * A node to be created.
+     * Describes the node that opening a handle creates if it does not exist.
      *
      * @param must whether opening fails with {@code node-exists} if the node exists
      * @param kind file or directory
@@ -68,22 +68,22 @@ public record OpenOptions(
         Checked.lockDelayMs(lockDelayMs);
     }
 
-    /** Opens an existing node in these modes. */
+    /** Returns options that open an existing node in these modes. */
     public static OpenOptions forModes(HandleMode first, HandleMode... more) {
         return new OpenOptions(EnumSet.of(first, more), Set.of(), event -> {}, null, 0);
     }
 
-    /** Opens an existing node for reading. */
+    /** Returns options that open an existing node for reading. */
     public static OpenOptions reading() {
         return forModes(HandleMode.READ);
     }
 
-    /** Creates the node if it does not exist. */
+    /** Returns a copy that creates the node as {@code value} describes, if it does not exist. */
     public OpenOptions creating(Creation value) {
         return new OpenOptions(modes, events, listener, value, lockDelayMs);
     }
 
-    /** Calls {@code value} for each event of these types, on the client's loop, where it must not block. */
+    /** Returns a copy with the listener {@code value} for events of these types. It runs on the client's event loop, and must not block. */
     public OpenOptions withEvents(Set<EventType> types, Consumer<Event> value) {
         return new OpenOptions(modes, types, value, create, lockDelayMs);
     }

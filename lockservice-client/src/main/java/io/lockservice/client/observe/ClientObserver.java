@@ -1,9 +1,8 @@
 package io.lockservice.client.observe;
 
 /**
- * Receives the operations, sessions and locks of a client, on the client's loop, where it must not block. If an
- * observer throws, the exception is logged and nothing else is affected. For metrics and tracing;
- * {@code client.metrics} has an observer for Micrometer.
+ * Is notified of a client's operations, sessions and locks. It runs on the client's event loop, and must not block. If an observer throws,
+ * the exception is logged and nothing else is affected. For metrics and tracing; {@code client.metrics} has an observer for Micrometer.
  */
 public interface ClientObserver {
     /** How an operation ended. */
@@ -26,8 +25,7 @@ public interface ClientObserver {
     /**
      * A keep-alive ended.
      *
-     * @param nanos from sending the attempt that was answered until its answer; if none was answered, the time of all
-     *     attempts
+     * @param nanos the round-trip time of the attempt that was answered; if none was answered, the duration of all attempts
      */
     default void keepAlive(Outcome outcome, long nanos) {}
 

@@ -1,7 +1,8 @@
 /**
  * The HTTP API of the cell as the client writes and reads it: paths, the JSON of nodes, and limits of names and texts.
  *
- * <p>Other packages reach paths and fields through {@code client.calls}. Not for programs: this package may change in every version.
+ * <p>Other packages do not build paths or JSON themselves, but use {@code client.calls}. This package is internal, and may change in any
+ * release.
  */
 @NullMarked
 package io.lockservice.client.protocol;

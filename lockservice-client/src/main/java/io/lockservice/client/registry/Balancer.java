@@ -15,8 +15,8 @@ public interface Balancer {
     Optional<ServiceInstance> choose(List<ServiceInstance> instances);
 
     /**
-     * Rotates through the instances. The first one is random, so that clients do not all start with the same instance. Create it once
-     * and reuse it.
+     * Rotates through the instances. The first one is random, so that clients do not all start with the same instance. Create the balancer
+     * once and reuse it, because it stores its position.
      */
     static Balancer roundRobin() {
         return roundRobin(new Random());

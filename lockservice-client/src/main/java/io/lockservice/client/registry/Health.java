@@ -3,7 +3,7 @@ package io.lockservice.client.registry;
 import java.util.Locale;
 
 /**
- * Whether an instance should get traffic, and why not. Immutable.
+ * Whether a service instance should get traffic and, if not, the reason. Immutable.
  *
  * @param status resolving a service returns only the instances that are {@link Status#UP}
  * @param reason a human-readable explanation; truncated to 256 characters, and always empty for an instance that is up
@@ -29,7 +29,10 @@ public record Health(Status status, String reason) {
         }
     }
 
-    /** Shortens the reason and replaces invalid characters. The cell would otherwise refuse the report, and the instance would stay up. */
+    /**
+     * Shortens the reason and replaces invalid characters. The cell refuses a health report with an invalid reason, so a failing instance
+     * would otherwise keep getting traffic.
+     */
     public Health {
         reason = status == Status.UP ? "" : sanitize(reason);
     }

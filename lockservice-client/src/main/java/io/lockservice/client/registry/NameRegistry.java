@@ -39,21 +39,21 @@ import java.util.function.Supplier;
  * Keep the session's client name the same across restarts of the program, and do not use it in another program: the cell lets a
  * session replace the registration of an earlier session with the same client name at once.
  *
- * <p>In a container whose host name changes, use the name of the instance as the client name.
+ * <p>A container's host name may change at a restart, so use the name of the service instance as the client name there.
  */
 public final class NameRegistry implements AutoCloseable {
     private static final int DEFAULT_MAX_SERVICES = 256;
     private static final long REGISTRATION_CHECK_INTERVAL_MS = 10_000;
-    private static final int MAX_BATCH_CHARS = 2_000;
+    private static final int MAX_SERVICE_NAMES_CHARS_PER_URL = 2_000;
 
     private final LockServiceClient client;
     private final Loop loop;
     private final int maxServices;
-    private final SessionKeeper sessions;
+    private final SessionKeeper sessionKeeper;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
     private final Map<String, Future<Service>> pendingResolutions = new LinkedHashMap<>();
     private final Map<String, Registration> registrations = new LinkedHashMap<>();
-    private final Map<String, Registration> endingRegistrations = new LinkedHashMap<>();
+    private final Map<String, Registration> registrationsBeingRemoved = new LinkedHashMap<>();
 
     /**
      * A cache of each service in which this registry has registered an instance. A {@linkplain #scheduleRegistrationCheck periodic check}
@@ -72,7 +72,7 @@ public final class NameRegistry implements AutoCloseable {
         this.client = client;
         this.loop = client.loop();
         this.maxServices = maxServices;
-        this.sessions = new SessionKeeper(client, options, new SessionListener() {
+        this.sessionKeeper = new SessionKeeper(client, options, new SessionListener() {
             @Override
             public void expired(Session ended, SessionExpiredException reason) {
                 registrations().forEach(each -> each.onSessionEnded(ended, reason));
@@ -117,15 +117,15 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Same as {@link #register(String, String, Instance)}, with an initial {@link Health}. An instance that begins as down or draining is
-     * not found before {@link Registration#report} says that it is up.
+     * Same as {@link #register(String, String, Instance)}, with an initial {@link Health}. If that is down or draining, lookups leave the
+     * instance out until you {@linkplain Registration#report report} it as up.
      */
     public Registration register(String service, String id, Instance instance, Health health) {
         InstanceJson.check(service);
         InstanceJson.check(id);
-        Registration registration = new Registration(this, client, sessions, new Entry(service, id), instance, health);
+        Registration registration = new Registration(this, client, sessionKeeper, new Entry(service, id), instance, health);
         synchronized (registrations) {
-            registration.startAfterRemovalOf(endingRegistrations.get(registration.key()));
+            registration.startAfterRemovalOf(registrationsBeingRemoved.get(registration.key()));
             if (closed || registrations.putIfAbsent(registration.key(), registration) != null) {
                 throw new IllegalStateException(
                         closed ? "this registry is closed" : service + "/" + id + " is registered here already");
@@ -139,8 +139,8 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the service with this name. The first call queries the cell; after that the registry keeps the cached instances up to date, and
-     * further calls only look it up. A service that nobody has registered has no instances.
+     * Returns the service with this name. The first call queries the cell; after that the registry keeps the cached instances up to date,
+     * and further calls only look it up. A service that nobody has registered has no instances.
      *
      * @return the service; fails with a {@link LockServiceException}: {@code too-many-services} if the registry is full,
      *     otherwise why the cell could not be queried. Fails with {@link CancellationException} if the registry is closed
@@ -217,14 +217,14 @@ public final class NameRegistry implements AutoCloseable {
         synchronized (registrations) {
             closed = true;
             all = new ArrayList<>(registrations.values());
-            all.addAll(endingRegistrations.values());
+            all.addAll(registrationsBeingRemoved.values());
             registrations.clear();
-            endingRegistrations.clear();
+            registrationsBeingRemoved.clear();
         }
         return loop.call(() -> {
             client.removeCloser(clientCloseHook);
             ClientRegistries.of(client).closed(this);
-            Future<Void> sessionClosed = sessions.close();
+            Future<Void> sessionClosed = sessionKeeper.close();
             all.forEach(each -> each.stop(sessionClosed));
             List.copyOf(services.values()).forEach(Service::close);
             return sessionClosed;
@@ -256,14 +256,14 @@ public final class NameRegistry implements AutoCloseable {
     void forget(Registration registration) {
         synchronized (registrations) {
             if (registrations.remove(registration.key(), registration)) {
-                endingRegistrations.put(registration.key(), registration);
+                registrationsBeingRemoved.put(registration.key(), registration);
             }
         }
     }
 
     void onEntryRemoved(Registration registration) {
         synchronized (registrations) {
-            endingRegistrations.remove(registration.key(), registration);
+            registrationsBeingRemoved.remove(registration.key(), registration);
         }
     }
 
@@ -288,7 +288,7 @@ public final class NameRegistry implements AutoCloseable {
                 continue;
             }
             chars += PercentText.encode(name).length() + 1;
-            if (chars > MAX_BATCH_CHARS && !batch.isEmpty()) {
+            if (chars > MAX_SERVICE_NAMES_CHARS_PER_URL && !batch.isEmpty()) {
                 startResolving(batch, names);
                 batch = new ArrayList<>();
                 chars = PercentText.encode(name).length() + 1;
@@ -308,7 +308,7 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     private void resolveBatch(List<String> batch) {
-        long sentNanos = loop.elapsedNanos();
+        long sentAtNanos = loop.elapsedNanos();
         Future<Raw<ServiceApi.Several>> answer =
                 client.call(ServiceApi.getServices(batch).raw()).future();
         for (String name : batch) {
@@ -328,7 +328,7 @@ public final class NameRegistry implements AutoCloseable {
                     return loop.call(() -> new Service(this, client, name).start());
                 }
                 Service service = new Service(this, client, name);
-                service.startWithInstances(read.result().response(), instances, all.revision(), sentNanos);
+                service.startWithInstances(read.result().response(), instances, all.revision(), sentAtNanos);
                 return Future.succeededFuture(service);
             }));
         }

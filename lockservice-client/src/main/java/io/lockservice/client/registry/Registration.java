@@ -30,34 +30,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that this program keeps registered. It is registered again if the session expires or the entry is deleted, and updated after
- * {@link #update} and {@link #report}. Thread-safe. Futures complete as {@link LockServiceClient} describes.
+ * An instance that this program keeps registered. Its <i>entry</i> is the file that represents it in the cell. The client creates the entry
+ * again if the session expires or the entry is deleted, and updates it after {@link #update} and {@link #report}. Thread-safe. Futures
+ * complete as {@link LockServiceClient} describes.
  *
  * <p>Only one request is in flight at a time. If its outcome is unknown, it is repeated until the outcome is known, so that a delayed old
  * request cannot overwrite a newer one.
  *
- * <p>The registry notices within 10 s that the entry was deleted, or taken by a program with the same client name. In the latter case it
- * waits until that entry is gone. If a client with another name has the entry, or the instance is invalid, the registry retries
- * with pauses of up to 5 s.
+ * <p>The registry notices within 10 s that the entry was deleted, or taken over by a program with the same client name. After a takeover,
+ * it registers again only when the other program's entry is gone. If a client with another name has the entry, or the instance is invalid,
+ * the registry retries with pauses of up to 5 s.
  *
  * <p>If the cell refuses an updated {@link Instance}, for example over a quota, the registry still sends changes of the
- * {@link Health}. But it never reports an instance as up at an address that the instance has left. The caller's future completes only when
- * both the instance and its health are stored.
- *
- * <table>
- * <caption>States of a registration</caption>
- * <tr><th>from</th><th>event</th><th>to</th></tr>
- * <tr><td>NEW</td><td>an earlier registration of the same instance is gone</td><td>SENDING</td></tr>
- * <tr><td>SENDING</td><td>the cell answers, or the call fails</td><td>IDLE</td></tr>
- * <tr><td>SENDING</td><td>the cell has no statuses, and the entry is deleted instead</td><td>IDLE</td></tr>
- * <tr><td>IDLE</td><td>an update; the entry or the session is lost; the pause after a failure is over</td><td>SENDING</td></tr>
- * <tr><td>IDLE</td><td>another session has taken the entry over</td><td>TAKEN</td></tr>
- * <tr><td>TAKEN</td><td>that session's entry is gone</td><td>SENDING</td></tr>
- * <tr><td>NEW, SENDING, IDLE, TAKEN</td><td>deregistered</td><td>SETTLING</td></tr>
- * <tr><td>SETTLING</td><td>no request can take effect any more</td><td>LEAVING</td></tr>
- * <tr><td>LEAVING</td><td>the entry is deleted, or its session has ended</td><td>GONE</td></tr>
- * <tr><td>any</td><td>the registry is closed</td><td>GONE</td></tr>
- * </table>
+ * {@link Health}. But if the refused update changes the address, it does not report the old address as up. The caller's future completes
+ * only when both the instance and its health are stored.
  */
 public final class Registration {
     private static final System.Logger LOG = PlainLog.of(Registration.class);
@@ -65,19 +51,38 @@ public final class Registration {
     private static final long MAX_RETRY_PAUSE_MS = 5_000;
 
     private enum State {
+        /** Nothing was sent yet. Changes to {@link #SENDING} once any earlier registration of the same instance has been removed. */
         NEW,
+        /**
+         * The client is writing the entry. If an older cell cannot store the health status, it deletes the entry instead. Changes to
+         * {@link #IDLE} when the request succeeds or fails.
+         */
         SENDING,
+        /**
+         * No request is in flight. Changes to {@link #SENDING} when the program updates the instance, the entry or the session is lost, or
+         * a retry is due.
+         */
         IDLE,
-        TAKEN,
-        SETTLING,
-        LEAVING,
+        /**
+         * Another session has replaced the entry while this registration was idle. Changes to {@link #SENDING} when that session's entry is
+         * gone.
+         */
+        TAKEN_OVER,
+        /**
+         * The program has deregistered the instance, but an earlier request may still write the entry. Changes to {@link #DELETING} when no
+         * such request can take effect any more.
+         */
+        WAITING_TO_DELETE,
+        /** The client is deleting the entry. Changes to {@link #GONE} when the entry is deleted or its session has ended. */
+        DELETING,
+        /** The registration has ended. Closing the registry leads here from every state. */
         GONE
     }
 
     private final NameRegistry registry;
     private final LockServiceClient client;
     private final Loop loop;
-    private final SessionKeeper sessions;
+    private final SessionKeeper sessionKeeper;
     private final NameRegistry.Entry entry;
     private final Backoff backoff;
     private final Listeners<RegistrationListener> listeners = new Listeners<>("a listener of a registration");
@@ -87,45 +92,45 @@ public final class Registration {
     /** The result of {@link #deregister}. Unlike {@link #entryRemoved}, it may fail while the client still retries the deletion. */
     private final Promise<Void> deregisterResult = Promise.promise();
 
-    private Content wantedContent;
+    private EntryContent wantedContent;
     private volatile @Nullable StoredEntry storedEntry;
 
     /**
-     * The {@link Content} that the client has reported by deleting the entry, or null. The client does that if the instance is down or
-     * draining, and the cell is too old to store a health status.
+     * A cell of an older release cannot store that an instance is down or draining, so the client deletes the entry instead. This field
+     * then holds the {@link EntryContent} that could not be stored. Otherwise it is null.
      */
-    private @Nullable Content contentReportedByDeletion;
+    private @Nullable EntryContent contentUnsupportedByCell;
 
     /**
      * Whether the cell has refused the last update of the {@link Instance}, for example because of a quota. Reset when an update is stored.
      */
     private boolean isUpdateRefused;
 
-    private @Nullable Attempt attemptWithUnknownOutcome;
+    private @Nullable RegisterAttempt attemptWithUnknownOutcome;
     private Loop.@Nullable Timer retryTimer;
     private State state = State.NEW;
-    private Future<Void> predecessorRemoved = Future.succeededFuture();
+    private Future<Void> previousRegistrationRemoved = Future.succeededFuture();
     private @Nullable LockServiceException lastRefusal;
     private int consecutiveFailures;
     private long changeCount;
 
     /** What this program stores in its entry of the service registry: an {@link Instance} and its {@link Health}. */
-    private record Content(Instance instance, Health health) {}
+    private record EntryContent(Instance instance, Health health) {}
 
     /** What the cell has stored for this registration. */
-    private record StoredEntry(Session session, Content content) {}
+    private record StoredEntry(Session session, EntryContent content) {}
 
     /** A register request, kept so that it can be retried with the same idempotency key. */
-    private record Attempt(Session session, Content content, Operation operation) {
-        Attempt withKey(String key) {
-            return new Attempt(session, content, operation.idempotencyKey(key));
+    private record RegisterAttempt(Session session, EntryContent content, Operation operation) {
+        RegisterAttempt withIdempotencyKey(String key) {
+            return new RegisterAttempt(session, content, operation.idempotencyKey(key));
         }
     }
 
     Registration(
             NameRegistry registry,
             LockServiceClient client,
-            SessionKeeper sessions,
+            SessionKeeper sessionKeeper,
             NameRegistry.Entry entry,
             Instance instance,
             Health health) {
@@ -133,9 +138,9 @@ public final class Registration {
         this.client = client;
         this.backoff = client.retries().backoff(FIRST_RETRY_PAUSE_MS, MAX_RETRY_PAUSE_MS);
         this.loop = client.loop();
-        this.sessions = sessions;
+        this.sessionKeeper = sessionKeeper;
         this.entry = entry;
-        this.wantedContent = new Content(instance, health);
+        this.wantedContent = new EntryContent(instance, health);
     }
 
     /** Returns the name of the service. */
@@ -149,8 +154,8 @@ public final class Registration {
     }
 
     /**
-     * Whether the instance is certainly registered now, with any status. Judged by the last response of the cell and this
-     * program's clock, without a request. Thread-safe.
+     * Whether the instance is certainly registered now, with any status. This sends no request: it checks that the cell has confirmed the
+     * registration, and that the session's lease is valid by the local clock. Thread-safe.
      */
     public boolean isRegistered() {
         StoredEntry current = storedEntry;
@@ -167,7 +172,7 @@ public final class Registration {
             if (!shouldStayRegistered()) {
                 return Future.failedFuture(cancelledException());
             }
-            if (wantedContent.equals(current == null ? contentReportedByDeletion : current.content())
+            if (wantedContent.equals(current == null ? contentUnsupportedByCell : current.content())
                     && state == State.IDLE
                     && attemptWithUnknownOutcome == null) {
                 return Future.succeededFuture();
@@ -183,21 +188,21 @@ public final class Registration {
      * {@link #registered()}.
      */
     public Future<Void> update(Instance instance) {
-        return changeWantedContent(before -> new Content(instance, before.health()));
+        return changeWantedContent(before -> new EntryContent(instance, before.health()));
     }
 
     /**
      * Reports whether the instance should get traffic. The client also uses this {@link Health} whenever it has to register again.
-     * Completes like {@link #registered()}. An operator's drain takes precedence.
+     * Completes like {@link #registered()}. An instance that an operator has drained gets no traffic, whatever it reports.
      *
      * <p>A cell of an older release cannot store a health status, nor can one whose upgrade is not finished. In such a cell, the instance
      * is deregistered while it is not up.
      */
     public Future<Void> report(Health health) {
-        return changeWantedContent(before -> new Content(before.instance(), health));
+        return changeWantedContent(before -> new EntryContent(before.instance(), health));
     }
 
-    private Future<Void> changeWantedContent(UnaryOperator<Content> action) {
+    private Future<Void> changeWantedContent(UnaryOperator<EntryContent> action) {
         loop.execute(() -> {
             wantedContent = action.apply(wantedContent);
             lastRefusal = null;
@@ -217,7 +222,7 @@ public final class Registration {
         return loop.call(() -> {
             if (shouldStayRegistered()) {
                 boolean isUnderWay = state == State.NEW || state == State.SENDING;
-                state = State.SETTLING;
+                state = State.WAITING_TO_DELETE;
                 cancelRetryTimer();
                 cancelWaitingCallers();
                 if (!isUnderWay) {
@@ -265,14 +270,17 @@ public final class Registration {
      * removal could delete the new entry.
      */
     void startAfterRemovalOf(@Nullable Registration before) {
-        predecessorRemoved = before == null ? Future.succeededFuture() : before.entryRemoved.future();
+        previousRegistrationRemoved = before == null ? Future.succeededFuture() : before.entryRemoved.future();
     }
 
     void begin() {
-        predecessorRemoved.onComplete(ignored -> loop.execute(this::sendNextRequestUnlessGone));
+        previousRegistrationRemoved.onComplete(ignored -> loop.execute(this::sendNextRequestUnlessGone));
     }
 
-    /** Ends this registration together with the registry. Closing the registry's session deletes the entry. */
+    /**
+     * Ends this registration because the registry is closing. Sends no request, because the cell deletes the entry with the registry's
+     * session.
+     */
     void stop(Future<Void> sessionClosed) {
         state = State.GONE;
         storedEntry = null;
@@ -296,15 +304,15 @@ public final class Registration {
     }
 
     /**
-     * Compares this registration with its entry in the cell, if there is one. {@code changeCountAtQuery} is the value of {@link #changeCount} when
-     * the query was sent.
+     * Reconciles this registration with the entry that a query has read from the cell, or null if there was none. A deleted or changed
+     * entry is written again. {@code changeCountAtQuery} is the value of {@link #changeCount} when the query was sent.
      */
     void compareWithCell(long changeCountAtQuery, @Nullable ServiceInstance entryInCell) {
-        if (changeCountAtQuery != changeCount || (state != State.IDLE && state != State.TAKEN)) {
+        if (changeCountAtQuery != changeCount || (state != State.IDLE && state != State.TAKEN_OVER)) {
             return;
         }
         StoredEntry current = storedEntry;
-        if (state == State.TAKEN && entryInCell == null) {
+        if (state == State.TAKEN_OVER && entryInCell == null) {
             state = State.IDLE;
             sendIfIdle();
         } else if (current != null && entryInCell == null) {
@@ -315,7 +323,7 @@ public final class Registration {
                 && !entryInCell.session().equals(current.session().id())) {
             // Most likely a second program has the same client name. Leave the entry to it, or the two would take it
             // from each other forever.
-            state = State.TAKEN;
+            state = State.TAKEN_OVER;
             cancelRetryTimer();
             markEntryLost(new InstanceTakenException(
                     entry + " was taken over by session " + entryInCell.session()
@@ -323,7 +331,7 @@ public final class Registration {
                     entryInCell.session()));
         } else if (current != null && entryInCell != null && differsFromStored(entryInCell, current.content())) {
             sendIfIdle();
-        } else if (contentReportedByDeletion != null) {
+        } else if (contentUnsupportedByCell != null) {
             // The entry was deleted because the cell could not store a health status. Register again, in case the cell
             // has been upgraded.
             sendIfIdle();
@@ -331,17 +339,17 @@ public final class Registration {
     }
 
     /**
-     * Whether the entry in the cell differs from what this program has stored. A draining status is ignored, because an operator's drain
-     * hides the reported status.
+     * Whether the entry in the cell differs from what this program has stored. A draining status is ignored, because the cell shows it for
+     * every instance that an operator has drained, whatever this program has reported.
      */
-    private static boolean differsFromStored(ServiceInstance entryInCell, Content stored) {
+    private static boolean differsFromStored(ServiceInstance entryInCell, EntryContent stored) {
         return !entryInCell.instance().equals(stored.instance())
                 || (entryInCell.health().status() != Health.Status.DRAINING
                         && !entryInCell.health().equals(stored.health()));
     }
 
     private boolean shouldStayRegistered() {
-        return state != State.SETTLING && state != State.LEAVING && state != State.GONE;
+        return state != State.WAITING_TO_DELETE && state != State.DELETING && state != State.GONE;
     }
 
     /** Sends the registration now if it is idle. Does nothing in any other state. */
@@ -351,7 +359,7 @@ public final class Registration {
         }
     }
 
-    /** Continues with the next request, unless the registration has ended. No request may be in flight. */
+    /** Continues with the next request, unless the registration has ended. Call it only when no request is in flight. */
     private void sendNextRequestUnlessGone() {
         if (state != State.GONE) {
             sendNextRequest();
@@ -360,7 +368,7 @@ public final class Registration {
 
     private void sendNextRequest() {
         cancelRetryTimer();
-        Attempt open = attemptWithUnknownOutcome;
+        RegisterAttempt open = attemptWithUnknownOutcome;
         if (open != null && open.session().state() != Session.State.EXPIRED) {
             markSending();
             send(open);
@@ -368,31 +376,32 @@ public final class Registration {
         }
         // A request of a session that has ended can no longer take effect.
         attemptWithUnknownOutcome = null;
-        if (state == State.SETTLING) {
+        if (state == State.WAITING_TO_DELETE) {
             removeEntry();
             return;
         }
         markSending();
-        sessions.current().onComplete((session, failure) -> {
+        sessionKeeper.current().onComplete((session, failure) -> {
             if (state != State.SENDING) {
                 sendNextRequestUnlessGone();
             } else if (failure != null) {
                 onRequestFailed(failure);
             } else {
-                Content next = contentToSend();
-                send(new Attempt(
+                EntryContent next = contentToSend();
+                send(new RegisterAttempt(
                         session, next, InstanceJson.register(service(), id(), next.instance(), next.health())));
             }
         });
     }
 
     /**
-     * Returns the {@link Content} to send next, which is normally {@link #wantedContent}.
+     * Returns the {@link EntryContent} to send next, which is normally {@link #wantedContent}.
      *
-     * <p>If the cell has refused the new {@link Instance}, a changed {@link Health} is sent with the old instance, because even a full cell
-     * accepts that. This is not done if it would report the instance as up at an address that it has left.
+     * <p>If the cell has refused the new {@link Instance}, a changed {@link Health} is sent with the old instance, because the cell accepts
+     * a change of health even when it is full. The exception is an instance that is up at a new address: traffic must not go to the old
+     * one.
      */
-    private Content contentToSend() {
+    private EntryContent contentToSend() {
         StoredEntry current = storedEntry;
         if (current == null
                 || !isUpdateRefused
@@ -401,25 +410,25 @@ public final class Registration {
         }
         Instance stored = current.content().instance();
         boolean hasMoved = !stored.hostAndPort().equals(wantedContent.instance().hostAndPort());
-        return hasMoved && wantedContent.health().isUp() ? wantedContent : new Content(stored, wantedContent.health());
+        return hasMoved && wantedContent.health().isUp() ? wantedContent : new EntryContent(stored, wantedContent.health());
     }
 
     private void markSending() {
         changeCount++;
-        state = state == State.SETTLING ? state : State.SENDING;
+        state = state == State.WAITING_TO_DELETE ? state : State.SENDING;
     }
 
-    private void send(Attempt attempt) {
+    private void send(RegisterAttempt attempt) {
         attempt.session()
                 .execute(attempt.operation())
                 .onComplete((response, failure) -> loop.execute(() -> {
                     if (failure != null && !attempt.content().health().isUp() && InstanceJson.lacksStatuses(failure)) {
-                        deleteEntryWhileNotUp(attempt.content());
+                        deleteEntryInsteadOfStoringHealth(attempt.content());
                         return;
                     }
-                    contentReportedByDeletion = null;
+                    contentUnsupportedByCell = null;
                     if (failure instanceof OutcomeUnknownException unknown) {
-                        attemptWithUnknownOutcome = attempt.withKey(unknown.idempotencyKey());
+                        attemptWithUnknownOutcome = attempt.withIdempotencyKey(unknown.idempotencyKey());
                     } else if (failure == null || Finality.of(failure).settles()) {
                         attemptWithUnknownOutcome = null;
                     }
@@ -432,25 +441,27 @@ public final class Registration {
                 }));
     }
 
-    /** Deletes the entry, because the cell cannot store that the instance is not up. */
-    private void deleteEntryWhileNotUp(Content content) {
+    /**
+     * Deletes the entry of an instance that is down or draining. This is the fallback for an older cell that cannot store a health status.
+     */
+    private void deleteEntryInsteadOfStoringHealth(EntryContent content) {
         // Earlier attempts need no retry to learn their outcome: a cell that cannot store a health status refuses them
         // too.
         attemptWithUnknownOutcome = null;
         StoredEntry previous = storedEntry;
         storedEntry = null;
         Future<Void> deleted =
-                previous == null ? Future.succeededFuture() : delete(previous).done();
+                previous == null ? Future.succeededFuture() : deleteEntryWithRetries(previous).done();
         deleted.onSuccess(ignored -> {
             consecutiveFailures = 0;
             changeCount++;
             lastRefusal = null;
-            contentReportedByDeletion = content;
+            contentUnsupportedByCell = content;
             finishOrSendNewerContent(content);
         });
     }
 
-    private void onStored(Attempt attempt) {
+    private void onStored(RegisterAttempt attempt) {
         consecutiveFailures = 0;
         changeCount++;
         lastRefusal = null;
@@ -470,10 +481,10 @@ public final class Registration {
         finishOrSendNewerContent(attempt.content());
     }
 
-    private void finishOrSendNewerContent(Content content) {
+    private void finishOrSendNewerContent(EntryContent content) {
         if (state == State.SENDING && content.equals(wantedContent)) {
             state = State.IDLE;
-            completeCallers(Promise::tryComplete);
+            completeWaitingCallers(Promise::tryComplete);
         } else {
             sendNextRequestUnlessGone();
         }
@@ -482,7 +493,7 @@ public final class Registration {
     /**
      * Completes the futures of all waiting callers. The list is emptied first, because a handler may call this registration and add to it.
      */
-    private void completeCallers(Consumer<Promise<Void>> action) {
+    private void completeWaitingCallers(Consumer<Promise<Void>> action) {
         List<Promise<Void>> all = List.copyOf(waitingCallers);
         waitingCallers.clear();
         all.forEach(action);
@@ -500,7 +511,7 @@ public final class Registration {
                 && !(refusal instanceof SessionExpiredException)) {
             onRefused(refusal);
         }
-        if (state == State.SETTLING && attemptWithUnknownOutcome == null) {
+        if (state == State.WAITING_TO_DELETE && attemptWithUnknownOutcome == null) {
             removeEntry();
         } else if (state != State.GONE && !Problems.isCode(failure, Finality.CLIENT_CLOSED)) {
             state = state == State.SENDING ? State.IDLE : state;
@@ -528,17 +539,17 @@ public final class Registration {
     private void removeEntry() {
         StoredEntry previous = storedEntry;
         storedEntry = null;
-        state = State.LEAVING;
+        state = State.DELETING;
         if (previous == null) {
             markGone();
             return;
         }
-        GivingBack deletion = delete(previous);
+        GivingBack deletion = deleteEntryWithRetries(previous);
         deletion.unlessRefused().onFailure(deregisterResult::tryFail);
         deletion.done().onSuccess(ignored -> markGone());
     }
 
-    private GivingBack delete(StoredEntry stored) {
+    private GivingBack deleteEntryWithRetries(StoredEntry stored) {
         return client.retries().giveBack("the instance " + entry, () -> deleteEntryIfOwnedBy(stored.session()));
     }
 
@@ -579,7 +590,7 @@ public final class Registration {
     }
 
     private void cancelWaitingCallers() {
-        completeCallers(promise -> promise.tryFail(cancelledException()));
+        completeWaitingCallers(promise -> promise.tryFail(cancelledException()));
     }
 
     private CancellationException cancelledException() {

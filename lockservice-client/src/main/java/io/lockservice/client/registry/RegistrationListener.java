@@ -7,7 +7,7 @@ import io.lockservice.client.LockServiceException;
  * needed: the registry retries by itself.
  */
 public interface RegistrationListener {
-    /** The cell has the instance now, for the first time or again. Other programs find it while it is up. */
+    /** Called when the cell has registered the instance, for the first time or after a loss. Other programs find it while it is up. */
     default void registered(Registration registration) {}
 
     /**

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a service that are up, as a local cache that long polls keep up to date. Reading it never blocks and never
+ * A local cache of the instances of a service that are up. The client keeps it current by long polling. Reading it never blocks and never
  * fails. While the cell is unreachable it returns the last known instances, and {@link #ageMs()} says how old they are.
  *
  * <p>Everyone who resolves a name in the same {@link NameRegistry} gets the same object.
@@ -48,9 +48,9 @@ public final class Service implements AutoCloseable {
         this(registry::forget, client, name, false);
     }
 
-    private Service(Consumer<Service> onClose, LockServiceClient client, String name, boolean hasAnyStatus) {
+    private Service(Consumer<Service> onClose, LockServiceClient client, String name, boolean includesInstancesNotUp) {
         this.onClose = onClose;
-        this.cache = new ServiceCache(client, name, hasAnyStatus);
+        this.cache = new ServiceCache(client, name, includesInstancesNotUp);
         this.client = client;
         this.backoff = client.retries().backoff(FIRST_RETRY_PAUSE_MS, MAX_RETRY_PAUSE_MS);
         this.loop = client.loop();
@@ -101,11 +101,11 @@ public final class Service implements AutoCloseable {
      * the machine suspended. Thread-safe.
      */
     public long ageMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clockNanos() - confirmedAtNanos);
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos() - confirmedAtNanos);
     }
 
     /**
-     * Returns why the latest update has failed, or null if it has not, for {@code lockctl}. Thread-safe.
+     * Returns the failure of the latest poll of the cell, or null if that poll succeeded. {@code lockctl} uses this method. Thread-safe.
      *
      * @hidden
      */
@@ -153,23 +153,23 @@ public final class Service implements AutoCloseable {
 
     /** Queries the cell once, then keeps polling. Call it on the event loop. */
     Future<Service> start() {
-        long sentNanos = clockNanos();
+        long sentAtNanos = nowNanos();
         return cache.update(0).map(change -> {
-            applyChange(change, sentNanos);
+            applyChange(change, sentAtNanos);
             poll();
             return this;
         });
     }
 
     /** Stores the first instances of the service, which were read from {@code response}, and starts polling. */
-    void startWithInstances(Response response, List<ServiceApi.Instance> list, long revision, long nanos) {
+    void startWithInstances(Response response, List<ServiceApi.Instance> list, long revision, long readAtNanos) {
         loop.execute(() -> {
-            applyChange(cache.replace(response, list, revision), nanos);
+            applyChange(cache.replace(response, list, revision), readAtNanos);
             poll();
         });
     }
 
-    long clockNanos() {
+    long nowNanos() {
         return loop.elapsedNanos();
     }
 
@@ -178,7 +178,7 @@ public final class Service implements AutoCloseable {
             return;
         }
         long waitMs = cache.canWait() ? LONG_POLL_WAIT_MS : 0;
-        long sentNanos = clockNanos();
+        long sentAtNanos = nowNanos();
         cache.update(waitMs).onComplete((change, failure) -> {
             if (closed) {
                 return;
@@ -186,19 +186,19 @@ public final class Service implements AutoCloseable {
             if (failure != null) {
                 onPollFailed(failure);
             } else {
-                onPollAnswered(change, sentNanos, waitMs);
+                onPollAnswered(change, sentAtNanos, waitMs);
             }
         });
     }
 
-    private void onPollAnswered(ServiceChange change, long sentNanos, long waitMs) {
+    private void onPollAnswered(ServiceChange change, long sentAtNanos, long waitMs) {
         consecutiveFailures = 0;
         lastFailure = null;
-        // Estimate when the cell sent this response, for ageMs(): no later than the end of the long poll. The current
-        // time would make old data look fresh after a pause of this process.
-        long waitedNanos = Math.min(clockNanos() - sentNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
-        applyChange(change, sentNanos + waitedNanos);
-        long gapMs = MIN_POLL_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(clockNanos() - sentNanos);
+        // ageMs() needs the time at which the cell sent this response. Use the current time, but at most the long
+        // poll's deadline: if this process was paused, an old response must not look fresh.
+        long waitedNanos = Math.min(nowNanos() - sentAtNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
+        applyChange(change, sentAtNanos + waitedNanos);
+        long gapMs = MIN_POLL_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(nowNanos() - sentAtNanos);
         if (gapMs > 0) {
             loop.after(gapMs, this::poll);
         } else {
@@ -218,8 +218,8 @@ public final class Service implements AutoCloseable {
         loop.after(backoff.delayMs(consecutiveFailures), this::poll);
     }
 
-    private void applyChange(ServiceChange change, long nanos) {
-        confirmedAtNanos = nanos;
+    private void applyChange(ServiceChange change, long readAtNanos) {
+        confirmedAtNanos = readAtNanos;
         if (!change.hasNoChanges()) {
             instances = change.instances();
             listeners.tellAll(listener -> listener.changed(change));

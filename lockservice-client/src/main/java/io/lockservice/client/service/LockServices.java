@@ -12,8 +12,8 @@ public final class LockServices {
      * Returns a {@link LockService} that uses the connections of {@code client}. Closing the client closes the result, but not the other
      * way round.
      *
-     * @param sessions the options of the session that holds the locks. The sessions of registrations use only the lease, the grace period
-     *     and the metadata of these options
+     * @param sessions the options of the session that holds the locks. Service registrations have separate sessions, which use only the
+     *     lease, the grace period and the metadata of these options
      */
     public static LockService over(LockServiceClient client, SessionOptions sessions) {
         return new BlockingService(client, sessions, false);

@@ -36,12 +36,18 @@ public record ShardOptions(String id, int weight, ElectionOptions election) {
         return new ShardOptions(id, weight, election.withSession(value));
     }
 
-    /** Returns a copy with a note for those who ask for the owner of a shard, such as this program's address. */
+    /**
+     * Returns a copy with a note, such as this program's address. {@link ShardOwnership#ownerOf} shows it for the shards that this program
+     * owns.
+     */
     public ShardOptions withNote(String value) {
         return new ShardOptions(id, weight, election.withNote(value));
     }
 
-    /** Returns a copy with another {@linkplain ElectionOptions#stopMarginMs stop margin}, in milliseconds. */
+    /**
+     * Returns a copy with another {@linkplain ElectionOptions#stopMarginMs stop margin}: how many milliseconds before the end of its lease
+     * an owner has to stop.
+     */
     public ShardOptions withStopMarginMs(long value) {
         return new ShardOptions(id, weight, election.withStopMarginMs(value));
     }

@@ -12,16 +12,17 @@ public interface ShardOwner {
      * once, or do the shard's work itself: the thread is interrupted when the ownership ends.
      *
      * @param shard the number of the shard, from 0
-     * @param leadership its token is larger than that of every earlier owner. Send it with each write for this shard
+     * @param leadership has a fencing token that is larger than that of every earlier owner. Send the token with each write for this shard
      * @throws Exception is logged. The shard is then revoked, and this program gets it again after a pause
      */
     void acquired(int shard, Leadership leadership) throws Exception;
 
     /**
-     * Called when this program must stop working on the shard: once for each call of {@link #acquired}, after that has returned.
+     * Called when this program must stop working on the shard. It is called once for each call of {@link #acquired}, and only after that
+     * call has returned.
      *
-     * <p>The next owner waits until this method has returned, but at most for what was left of the lease when the ownership ended. If the
-     * shard's lock is already lost, the next owner does not wait.
+     * <p>The next owner waits until this method has returned. The wait is limited to the time that remained of this program's lease when
+     * its ownership ended. If the shard's lock is already lost, the next owner does not wait.
      *
      * @throws Exception is logged, and the shard is handed over anyway
      */

@@ -88,7 +88,10 @@ public final class ShardOwnership implements AutoCloseable {
         return client.loop().call(() -> joined);
     }
 
-    /** The shards that this program owns at this moment, by its own clock. Correct even right after a pause of the process. */
+    /**
+     * Returns the shards that this program owns now. Each call checks the lease against the local clock, so the result is correct even
+     * right after a pause of the process.
+     */
     public SortedMap<Integer, Leadership> owned() {
         return elections.owned();
     }
@@ -109,7 +112,7 @@ public final class ShardOwnership implements AutoCloseable {
         return client.loop().call(() -> member.setWeight(weight));
     }
 
-    /** Gives up all shards but stays a member: the same as {@code setWeight(0)}. Another weight ends the draining. */
+    /** Gives up all shards but stays a member: the same as {@code setWeight(0)}. Set a positive weight to get shards again. */
     public Future<Void> drain() {
         return setWeight(0);
     }

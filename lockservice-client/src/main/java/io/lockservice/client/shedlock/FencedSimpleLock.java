@@ -6,12 +6,12 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * A ShedLock lock with a fencing token for the writes of its task. Unlocking it after it was lost or its time is over is no
- * error. Thread-safe.
+ * A ShedLock lock with a fencing token for the writes of its task. Unlocking does not throw if the lock was lost or has expired.
+ * Thread-safe.
  *
  * <p>If the cell does not answer, {@code extend} throws {@code LockException}, and {@code unlock} returns after 3 s while the client
- * retries the release. A late {@code unlock} never releases somebody else's lock. The {@code lockAtLeastFor} of an {@code extend} must not
- * exceed the {@code lockAtMostFor} with which the lock was acquired, nor a day.
+ * retries the release. A late {@code unlock} never releases somebody else's lock. The {@code lockAtLeastFor} of an {@code extend} may be at
+ * most one day, and at most the {@code lockAtMostFor} with which the lock was acquired.
  */
 public final class FencedSimpleLock extends AbstractSimpleLock {
     private final LockServiceLockProvider provider;
@@ -45,8 +45,8 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     }
 
     /**
-     * Whether the lock is certainly still held. It is false once {@code lockAtMostFor} is over, and while the renewal of an extended lock
-     * is overdue.
+     * Whether the lock is certainly still held. It is false once {@code lockAtMostFor} is over, and for an extended lock also while the
+     * client cannot renew its lease in time.
      *
      * <p>The method sends no request. It uses this program's clock, and includes time during which the machine was suspended.
      */

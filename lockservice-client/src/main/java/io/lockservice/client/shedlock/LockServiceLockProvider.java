@@ -39,7 +39,7 @@ import net.javacrumbs.shedlock.support.LockException;
  * <p>A lock excludes other tasks only as long as it lasts. To refuse writes of a task that was paused longer than that, check
  * the token of its lock: {@link FencedSimpleLock#token()}.
  *
- * <p>Close the client after the tasks. It then waits for releases that are in flight. It does not release the lock of a task
+ * <p>Close the client after the tasks have finished. Closing waits for releases that are in flight. It does not release the lock of a task
  * that still runs, so that lock stays for lockAtMostFor.
  *
  * <p>Thread-safe, but not for event loops: the methods block for a few round trips, at most for the client's operation timeout.
@@ -49,7 +49,7 @@ import net.javacrumbs.shedlock.support.LockException;
 public final class LockServiceLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = PlainLog.of(LockServiceLockProvider.class);
     private static final String DEFAULT_DIRECTORY = "/ls/local/shedlock";
-    private static final long PREVIOUS_HOLD_WAIT_MS = 1_000;
+    private static final long PENDING_RELEASE_TIMEOUT_MS = 1_000;
 
     /** How long a finished task waits for the cell to confirm the release. */
     private static final long UNLOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -58,7 +58,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     private final Loop loop;
     private final String directory;
     private final String owner;
-    private final Map<String, TimedHold> holds = new ConcurrentHashMap<>();
+    private final Map<String, TimedHold> holdsByNodeName = new ConcurrentHashMap<>();
 
     private LockServiceLockProvider(LockServiceClient client, String directory, String owner) {
         this.client = client;
@@ -100,7 +100,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         String name = nameOf(configuration.getName());
         TimedHold.checkAtLeast(configuration, TimedHold.MAX_LEASE_MS);
         long startNanos = loop.nanoTime();
-        BlockingCall<Optional<TimedHold>> acquiring = startOnLoop(() -> awaitPreviousHold(name)
+        BlockingCall<Optional<TimedHold>> acquiring = startOnLoop(() -> awaitPendingRelease(name)
                 .compose(ignored ->
                         TimedHold.acquire(client, name, owner, configuration.getLockAtMostFor(), startNanos)));
         Optional<TimedHold> hold;
@@ -122,11 +122,11 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Releases the lock now, or at {@code endNanos} if that is later. Does not throw if the cell does not respond, because that could hide
-     * an exception of the caller's task. The release is retried, and at the latest the lock ends with its lease.
+     * Releases the lock now, or at {@code releaseAtNanos} if that is later. Does not throw if the cell does not respond, because that could
+     * hide an exception of the caller's task. The release is retried, and at the latest the lock ends with its lease.
      */
-    void unlock(TimedHold hold, long endNanos) {
-        BlockingCall<Void> releasing = startOnLoop(() -> hold.release(endNanos));
+    void unlock(TimedHold hold, long releaseAtNanos) {
+        BlockingCall<Void> releasing = startOnLoop(() -> hold.release(releaseAtNanos));
         try {
             releasing.getUninterruptibly(UNLOCK_TIMEOUT_NANOS);
         } catch (TimeoutException | RuntimeException e) {
@@ -156,22 +156,23 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * If this program's previous hold of the lock is due for release, waits up to 1 s for that release. Otherwise completes at once.
+     * Waits up to 1 s if this program is still releasing the lock after an earlier run of the task. Without the wait, the next run would
+     * find the lock held and be skipped.
      */
-    private Future<Void> awaitPreviousHold(String name) {
-        TimedHold last = holds.get(name);
+    private Future<Void> awaitPendingRelease(String name) {
+        TimedHold last = holdsByNodeName.get(name);
         if (last == null || !last.isOver()) {
             return Future.succeededFuture();
         }
         Promise<Void> waited = Promise.promise();
-        loop.after(PREVIOUS_HOLD_WAIT_MS, waited::tryComplete);
+        loop.after(PENDING_RELEASE_TIMEOUT_MS, waited::tryComplete);
         last.onEnd(waited::tryComplete);
         return waited.future();
     }
 
     private void trackHold(String name, TimedHold hold) {
-        holds.put(name, hold);
-        hold.onEnd(() -> holds.remove(name, hold));
+        holdsByNodeName.put(name, hold);
+        hold.onEnd(() -> holdsByNodeName.remove(name, hold));
     }
 
     private <T> BlockingCall<T> startOnLoop(Supplier<Future<T>> work) {

@@ -14,7 +14,8 @@ import org.springframework.integration.util.CheckedCallable;
 
 /**
  * A lock registry for Spring Integration that keeps its locks in a cell. Use it for aggregators, {@code executeLocked}, and
- * leader election with {@code LockRegistryLeaderInitiator}. The heartbeats of a leader cause no requests to the cell.
+ * leader election with {@code LockRegistryLeaderInitiator}. That class checks its lock at every heartbeat, which needs no request to the
+ * cell.
  *
  * <p>The locks are {@link ThreadLocks} with a session of their own. {@link #close()} ends the session, as {@link ThreadLocks#close()}
  * does. Thread-safe, but not for event loops.
@@ -55,8 +56,8 @@ public final class LockServiceLockRegistry implements ExpirableLockRegistry<Thre
     }
 
     /**
-     * Runs {@code work} while holding the lock of this key. If the work fails, throws its exception. If the lock was lost as well, that is
-     * added as a suppressed exception.
+     * Runs {@code work} while holding the lock of this key. If the work fails, throws its exception. If the lock was also lost, the loss is
+     * added to it as a suppressed exception.
      */
     @Override
     public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> work)

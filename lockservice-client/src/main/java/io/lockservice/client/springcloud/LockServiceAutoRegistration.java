@@ -68,7 +68,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
         super.onApplicationEvent(event);
     }
 
-    /** Returns the same object until the web server starts again, so that exactly what was registered is deregistered. */
+    /** Returns the instance to register. It is cached until the web server restarts, so that Spring later deregisters the same instance. */
     @Override
     protected synchronized LockServiceRegistration getRegistration() {
         LockServiceRegistration known = registration;

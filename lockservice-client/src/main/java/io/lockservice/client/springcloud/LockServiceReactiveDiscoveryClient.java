@@ -15,7 +15,7 @@ import reactor.core.scheduler.Schedulers;
  * can be used on every thread. Each subscription gets the instances known at that time. Only the first one for a name queries
  * the cell, and it fails if the cell cannot be queried.
  *
- * <p>Known instances are emitted on the subscriber's thread, the result of a query on Reactor's parallel scheduler.
+ * <p>Cached instances are emitted on the subscriber's thread. The result of a query is emitted on Reactor's parallel scheduler.
  */
 public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final NameRegistry registry;

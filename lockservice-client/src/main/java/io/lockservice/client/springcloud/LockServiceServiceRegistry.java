@@ -18,8 +18,8 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
  * Service registration for Spring Cloud, based on a {@link NameRegistry}. The registry registers an instance again whenever the cell has
  * lost it, until it is deregistered. So {@link #register} does not wait, and an application starts even while the cell is unreachable.
  *
- * <p>An instance is up if both its operator ({@link #setStatus}) and its application ({@link #report}) say so. {@code DOWN} is the cell's
- * status {@code down}, and {@code OUT_OF_SERVICE} is {@code draining}.
+ * <p>An instance is up if both its operator ({@link #setStatus}) and its application ({@link #report}) say so. Spring's status {@code DOWN}
+ * is stored in the cell as {@code down}, and {@code OUT_OF_SERVICE} as {@code draining}.
  *
  * <p>Thread-safe. Methods that deregister an instance, or take it out of service, wait until the cell has done so, up to a time limit. On
  * an event loop they return at once. An unfinished change continues in the background.
@@ -41,30 +41,30 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     public static final String UNKNOWN = "UNKNOWN";
 
     private static final long DEFAULT_WAIT_MS = 3_000;
-    private static final String SET_STATUS_REASON = "set through Spring Cloud";
+    private static final String OPERATOR_HEALTH_REASON = "set through Spring Cloud";
 
     private final NameRegistry registry;
     private final long waitMs;
-    private final Map<Key, Entry> entries = new HashMap<>();
+    private final Map<InstanceKey, RegisteredInstance> registeredInstances = new HashMap<>();
 
     /** The health that the application has reported for each instance that is not up. A report may come before the registration. */
-    private final Map<Key, Health> reportedHealth = new HashMap<>();
+    private final Map<InstanceKey, Health> reportedHealth = new HashMap<>();
 
-    private record Key(String service, String id) {
-        static Key of(LockServiceRegistration registration) {
-            return new Key(registration.getServiceId(), registration.getInstanceId());
+    private record InstanceKey(String service, String id) {
+        static InstanceKey of(LockServiceRegistration registration) {
+            return new InstanceKey(registration.getServiceId(), registration.getInstanceId());
         }
     }
 
-    /** A registered instance. */
-    private static final class Entry {
+    /** An instance's registration, with the health that an operator has set through {@code setStatus}. */
+    private static final class RegisteredInstance {
         private final Registration registration;
         private Health operatorHealth = Health.UP;
 
         /** Whether the cell has ever stored this instance with the status up. */
         private volatile boolean wasEverUp;
 
-        Entry(Registration registration) {
+        RegisteredInstance(Registration registration) {
             this.registration = registration;
         }
     }
@@ -104,14 +104,14 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         }
     }
 
-    private synchronized Entry register(LockServiceRegistration registration, Health operatorHealth) {
-        Key key = Key.of(registration);
-        Entry entry = entries.get(key);
+    private synchronized RegisteredInstance register(LockServiceRegistration registration, Health operatorHealth) {
+        InstanceKey key = InstanceKey.of(registration);
+        RegisteredInstance entry = registeredInstances.get(key);
         if (entry == null) {
-            entry = new Entry(registry.register(
+            entry = new RegisteredInstance(registry.register(
                     key.service(), key.id(), registration.instance(), effectiveHealth(key, operatorHealth)));
-            entries.put(key, entry);
-            recordWhenStoredAsUp(entry, effectiveHealth(key, operatorHealth));
+            registeredInstances.put(key, entry);
+            markEverUpOnceStored(entry, effectiveHealth(key, operatorHealth));
         } else if (operatorHealth.isUp()) {
             entry.registration.update(registration.instance());
         }
@@ -124,48 +124,48 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
 
     /** Reports whether the instance is ready for traffic. May be called before the instance is registered. Returns at once. */
     public synchronized void report(LockServiceRegistration registration, Health health) {
-        Key key = Key.of(registration);
+        InstanceKey key = InstanceKey.of(registration);
         reportedHealth.compute(key, (same, before) -> health.isUp() ? null : health);
-        Entry entry = entries.get(key);
+        RegisteredInstance entry = registeredInstances.get(key);
         if (entry != null) {
             sendHealth(key, entry);
         }
     }
 
     /**
-     * Reports the instance as draining, and waits for the cell.
+     * Reports the instance as draining, and waits until the cell has stored that status, up to a time limit.
      *
-     * @return false if the instance is not registered, or its current registration was never stored as up
+     * @return whether callers may have found the instance. False if it is not registered, or was never up since it was registered
      */
     public boolean drain(LockServiceRegistration registration, String reason) {
-        Entry entry;
+        RegisteredInstance entry;
         synchronized (this) {
             report(registration, Health.draining(reason));
-            entry = entries.get(Key.of(registration));
+            entry = registeredInstances.get(InstanceKey.of(registration));
         }
         if (entry != null && (entry.wasEverUp || entry.registration.isRegistered())) {
-            awaitStatus(entry);
+            awaitHealthStored(entry);
         }
         return entry != null && entry.wasEverUp;
     }
 
-    private Health effectiveHealth(Key key, Health operatorHealth) {
+    private Health effectiveHealth(InstanceKey key, Health operatorHealth) {
         return operatorHealth.isUp() ? reportedHealth.getOrDefault(key, Health.UP) : operatorHealth;
     }
 
-    private void sendHealth(Key key, Entry entry) {
+    private void sendHealth(InstanceKey key, RegisteredInstance entry) {
         Health health = effectiveHealth(key, entry.operatorHealth);
         entry.registration.report(health);
-        recordWhenStoredAsUp(entry, health);
+        markEverUpOnceStored(entry, health);
     }
 
-    private static void recordWhenStoredAsUp(Entry entry, Health health) {
+    private static void markEverUpOnceStored(RegisteredInstance entry, Health health) {
         if (health.isUp()) {
             entry.registration.registered().onSuccess(stored -> entry.wasEverUp = true);
         }
     }
 
-    private void awaitStatus(Entry entry) {
+    private void awaitHealthStored(RegisteredInstance entry) {
         await("the traffic to " + entry.registration, entry.registration::registered);
     }
 
@@ -177,7 +177,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         }
         List<Registration> leaving = new ArrayList<>();
         synchronized (this) {
-            startDeregistration(entries.remove(Key.of(registration)), leaving);
+            startDeregistration(registeredInstances.remove(InstanceKey.of(registration)), leaving);
         }
         awaitDeregistrations(leaving);
     }
@@ -187,8 +187,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     public void close() {
         List<Registration> leaving = new ArrayList<>();
         synchronized (this) {
-            entries.values().forEach(each -> startDeregistration(each, leaving));
-            entries.clear();
+            registeredInstances.values().forEach(each -> startDeregistration(each, leaving));
+            registeredInstances.clear();
         }
         awaitDeregistrations(leaving);
     }
@@ -204,8 +204,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         String wanted = status.toUpperCase(Locale.ROOT);
         switch (wanted) {
             case UP -> register(registration);
-            case DOWN -> awaitStatus(register(registration, Health.down(SET_STATUS_REASON)));
-            case OUT_OF_SERVICE -> awaitStatus(register(registration, Health.draining(SET_STATUS_REASON)));
+            case DOWN -> awaitHealthStored(register(registration, Health.down(OPERATOR_HEALTH_REASON)));
+            case OUT_OF_SERVICE -> awaitHealthStored(register(registration, Health.draining(OPERATOR_HEALTH_REASON)));
             default ->
                 throw new IllegalArgumentException(
                         "a status must be " + UP + ", " + DOWN + " or " + OUT_OF_SERVICE + ", not " + status);
@@ -213,8 +213,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Returns the status as a {@code String}. An instance that should be {@code UP} is {@code DOWN} while the cell
-     * does not have it.
+     * Returns the status as a {@code String}. An instance that should be {@code UP} is {@code DOWN} while it is not registered in the cell.
      */
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
@@ -223,11 +222,11 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     private synchronized String statusOf(LockServiceRegistration registration) {
-        Entry known = entries.get(Key.of(registration));
+        RegisteredInstance known = registeredInstances.get(InstanceKey.of(registration));
         if (known == null) {
             return UNKNOWN;
         }
-        return switch (effectiveHealth(Key.of(registration), known.operatorHealth)
+        return switch (effectiveHealth(InstanceKey.of(registration), known.operatorHealth)
                 .status()) {
             case UP -> known.registration.isRegistered() ? UP : DOWN;
             case DOWN -> DOWN;
@@ -239,7 +238,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
      * Starts to deregister the entry's instance, and adds its registration to {@code leaving}. Call it with the registry's monitor held, so
      * that a concurrent {@link #register} of the same instance is ordered after the deregistration.
      */
-    private static void startDeregistration(@Nullable Entry entry, List<Registration> leaving) {
+    private static void startDeregistration(@Nullable RegisteredInstance entry, List<Registration> leaving) {
         Registration held = entry == null ? null : entry.registration;
         if (held != null) {
             held.deregister();

@@ -24,19 +24,19 @@ import java.util.stream.Stream;
  *   <li>{@code urls}: the URLs of the cell's replicas, separated by commas. Without them, discovery uses the registry of a
  *       {@link LockServiceInfrastructure}, or else the system properties and variables of {@code LockService.connect()};
  *   <li>{@code client}: the client name of the registry, if {@code urls} is set;
- *   <li>{@code cell-id}: the id of the only cell to use. It needs {@code urls}.
+ *   <li>{@code cell-id}: the id that the cell must have, if {@code urls} is set;
  *   <li>{@code authority}, {@code certificate}, {@code key} and {@code bearer-token-file}: files as in
  *       {@link io.lockservice.client.ClientOptions}, if {@code urls} is set.
  * </ul>
  *
  * <p>{@code ConfiguredRegistries.shutdown()} closes the clients that were created for {@code urls}. An instance's metadata become its
- * labels, and the entry {@code path} becomes its path.
+ * labels in Stork, and the metadata entry {@code path} becomes its path there.
  */
 public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader {
     /** The value of {@code service-discovery.type} for this discovery. */
     public static final String TYPE = "lockservice";
 
-    private static final Set<String> PARAMETERS = Set.of("service", "tag", "tags", "secure", "urls", "client");
+    private static final Set<String> ALLOWED_PARAMETERS = Set.of("service", "tag", "tags", "secure", "urls", "client");
 
     /** Called by Java's {@code ServiceLoader}. */
     public LockServiceDiscoveryLoader() {}
@@ -47,8 +47,8 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
     }
 
     /**
-     * Returns the type name under which Stork knows this loader. The shaded client uses another type if the full client is present too,
-     * because Stork does not start with two loaders of one type.
+     * Returns the type name under which Stork knows this loader. The shaded client appends {@code -shaded} if the unshaded client is also
+     * on the class path, because Stork does not start with two loaders of one type.
      */
     static String loaderTypeName() {
         return Shading.isBesideOriginal(LockServiceDiscoveryLoader.class.getName()) ? TYPE + "-shaded" : TYPE;
@@ -61,7 +61,7 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
             String serviceName,
             ServiceConfig serviceConfig,
             StorkInfrastructure storkInfrastructure) {
-        ConfiguredRegistries.check(config, serviceName, PARAMETERS);
+        ConfiguredRegistries.check(config, serviceName, ALLOWED_PARAMETERS);
         NameRegistry registry = ConfiguredRegistries.of(config, serviceName, storkInfrastructure);
         Map<String, String> parameters = config.parameters();
         return new LocalDiscovery(

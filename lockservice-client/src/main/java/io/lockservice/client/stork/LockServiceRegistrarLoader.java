@@ -21,7 +21,7 @@ import java.util.Set;
  * </ul>
  */
 public final class LockServiceRegistrarLoader implements ServiceRegistrarLoader<Metadata.NoMetadataKey> {
-    private static final Set<String> PARAMETERS = Set.of("instance", "urls", "client", "enabled");
+    private static final Set<String> ALLOWED_PARAMETERS = Set.of("instance", "urls", "client", "enabled");
 
     /** Called by Java's {@code ServiceLoader}. */
     public LockServiceRegistrarLoader() {}
@@ -35,7 +35,7 @@ public final class LockServiceRegistrarLoader implements ServiceRegistrarLoader<
     @Override
     public ServiceRegistrar<Metadata.NoMetadataKey> createServiceRegistrar(
             ConfigWithType config, String serviceName, StorkInfrastructure storkInfrastructure) {
-        ConfiguredRegistries.check(config, serviceName, PARAMETERS);
+        ConfiguredRegistries.check(config, serviceName, ALLOWED_PARAMETERS);
         Map<String, String> parameters = config.parameters();
         if (parameters.containsKey("urls") != parameters.containsKey("client")) {
             throw new IllegalArgumentException(

@@ -25,7 +25,7 @@ public final class ClientNetwork {
     private final String name;
     private final CellConfig config;
     private final Map<Integer, ReplicaProxy> proxies = new TreeMap<>();
-    private volatile NetworkConditions worstConditions = NetworkConditions.GOOD;
+    private volatile NetworkConditions faultsSinceHeal = NetworkConditions.GOOD;
 
     private ClientNetwork(String name, CellConfig config) {
         this.name = name;
@@ -85,8 +85,8 @@ public final class ClientNetwork {
     }
 
     /**
-     * Drops all traffic in both directions until {@link #heal()}. Connections are still accepted but stay silent. As with TCP,
-     * the data sent during the partition arrives after it.
+     * Holds back all traffic in both directions until {@link #heal()}. Connections are still accepted but stay silent. As with TCP, the
+     * data sent during the partition arrives after it.
      */
     public void partition(int... replicas) {
         changeConditions(now -> new NetworkConditions(true, now.delayMs()), replicas);
@@ -108,16 +108,16 @@ public final class ClientNetwork {
     /** Ends all partitions and delays. */
     public void heal() {
         changeConditions(now -> NetworkConditions.GOOD);
-        worstConditions = NetworkConditions.GOOD;
+        faultsSinceHeal = NetworkConditions.GOOD;
     }
 
     /** Whether there is a partition or delay on the way to any replica. */
     boolean isFaulty() {
-        return !worstConditions.equals(NetworkConditions.GOOD);
+        return !faultsSinceHeal.equals(NetworkConditions.GOOD);
     }
 
     private void changeConditions(UnaryOperator<NetworkConditions> change, int... replicas) {
-        worstConditions = change.apply(worstConditions);
+        faultsSinceHeal = change.apply(faultsSinceHeal);
         applyToProxies(proxy -> proxy.change(change), replicas);
     }
 

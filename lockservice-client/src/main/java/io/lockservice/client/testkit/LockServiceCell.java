@@ -37,16 +37,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Can be used on any thread except event loops, but by only one thread at a time. Every call returns after it has taken
  * effect, and throws {@link IllegalStateException} if that takes more than 30 s.
  *
- * <p>The data are in a temporary directory, which is deleted with the cell. The cell runs health checks at loopback addresses.
+ * <p>The data are in a temporary directory, which is deleted with the cell. The cell is allowed to run health checks of service instances
+ * at loopback addresses.
  */
 public final class LockServiceCell implements AutoCloseable {
     private static final long POLL_INTERVAL_MS = 20;
-    private static final long CLIENT_WAIT_MS = 2_000;
+    private static final long CLIENT_TIMEOUT_MS = 2_000;
 
     private final InProcessReplicas replicas;
     private final CellClients clients;
 
-    /** Whether a replica has had a fault, or the leader has changed, since the last {@link CellCheck}. */
+    /** Whether the test has stopped, killed or paused a replica, or moved the leadership, since the {@link CellCheck}s last ran. */
     private boolean hadFaultSinceCheck;
 
     private LockServiceCell(InProcessReplicas replicas) {
@@ -96,9 +97,9 @@ public final class LockServiceCell implements AutoCloseable {
         }
 
         /**
-         * Whether the cell has TLS on every port and refuses callers without a certificate; default false. Every client of the
-         * cell then has a certificate, and its name is its principal. The principal {@code operator} is the operator. The
-         * library {@code org.bouncycastle:bcpkix-jdk18on} creates the certificates and must be on the class path.
+         * Whether the cell has TLS on every port and refuses callers without a certificate; default false. Every client then has a
+         * certificate with the client's name as the principal. The client named {@code operator} has all permissions. The library
+         * {@code org.bouncycastle:bcpkix-jdk18on} creates the certificates and must be on the class path.
          */
         public Builder secured(boolean value) {
             blueprint.secured(value);
@@ -112,8 +113,9 @@ public final class LockServiceCell implements AutoCloseable {
         }
 
         /**
-         * Sets {@code zookeeper.jaasFile}, unless it is null, and {@code zookeeper.superusers}, such as {@code sasl:admin}. By default, SASL logins
-         * fail and there is no superuser.
+         * Configures the authentication of ZooKeeper clients. {@code jaasFile} sets {@code zookeeper.jaasFile}, and may be null.
+         * {@code superusers} sets {@code zookeeper.superusers} to ids such as {@code sasl:admin}. By default, SASL logins fail and there is
+         * no superuser.
          */
         public Builder zooKeeperLogins(@Nullable Path jaasFile, String... superusers) {
             blueprint.zooKeeperLogins(jaasFile, List.of(superusers));
@@ -178,7 +180,8 @@ public final class LockServiceCell implements AutoCloseable {
     }
 
     /**
-     * Returns the addresses for ZooKeeper clients, each as {@code host:port}, in the order of the ids. Joined by commas, they are a connect string.
+     * Returns the addresses for ZooKeeper clients, each as {@code host:port}, in the order of the ids. Joined by commas, they are a connect
+     * string.
      *
      * @throws IllegalStateException unless the cell was built with {@link Builder#zooKeeper}
      */
@@ -194,10 +197,10 @@ public final class LockServiceCell implements AutoCloseable {
     /** Waits until there is a leader and all running replicas, except paused ones, have caught up. */
     public void awaitReady() {
         replicas.awaitReady();
-        runChecksAfterFault();
+        runCellChecksAfterFault();
     }
 
-    private void runChecksAfterFault() {
+    private void runCellChecksAfterFault() {
         if (hadFaultSinceCheck) {
             hadFaultSinceCheck = false;
             // Skip the checks of the clients if the majority is down or a replica is paused, because a client may then
@@ -290,8 +293,8 @@ public final class LockServiceCell implements AutoCloseable {
      * there is a {@code session-expired} event. Returns when the cell has expired the session. If the client can reach the cell, it has
      * also learned of the expiry by then.
      *
-     * <p>Since the lease has not really run out, the client briefly considers the expired session safe, which never happens otherwise. If
-     * your test depends on that, use {@link #partition} or {@link #pause} and wait for the lease to end.
+     * <p>Since the lease has not really run out, the client briefly considers the expired session safe, which never happens with a real
+     * expiry. If your test needs the client to notice first, use {@link #partition} or {@link #pause} and wait for the lease to end.
      */
     public void expire(Session session) {
         replicas.expire(session.id());
@@ -299,7 +302,7 @@ public final class LockServiceCell implements AutoCloseable {
         Operation readSession = SessionApi.getSession(session.id()).operation();
         BoundedWaits.until(() -> pollSessionExpired(operator, readSession, session.id()), "expiring the session");
         if (!clients.isCutOff(session.client())) {
-            Await.quietly("reading the session", session.execute(readSession), CLIENT_WAIT_MS);
+            Await.quietly("reading the session", session.execute(readSession), CLIENT_TIMEOUT_MS);
         }
     }
 
@@ -359,7 +362,7 @@ public final class LockServiceCell implements AutoCloseable {
         int former = leader();
         moveLeader(null);
         int next = replicas.leaderOtherThan(former);
-        runChecksAfterFault();
+        runCellChecksAfterFault();
         return next;
     }
 
@@ -368,7 +371,7 @@ public final class LockServiceCell implements AutoCloseable {
         replicas.member(to);
         moveLeader(to);
         BoundedWaits.until(() -> leader() == to ? Boolean.TRUE : null, "transferring the leadership to replica " + to);
-        runChecksAfterFault();
+        runCellChecksAfterFault();
     }
 
     private void moveLeader(@Nullable Integer to) {
@@ -420,7 +423,8 @@ public final class LockServiceCell implements AutoCloseable {
     }
 
     /**
-     * Deletes the cell's data when the JVM exits. For a cell that is never closed, because other shutdown hooks still call it.
+     * Deletes the cell's data when the JVM exits. Use it instead of {@link #close()} if the cell must keep serving the application's
+     * shutdown hooks.
      *
      * @hidden
      */
@@ -432,7 +436,7 @@ public final class LockServiceCell implements AutoCloseable {
     @Override
     public void close() {
         try {
-            runChecksAfterFault();
+            runCellChecksAfterFault();
         } finally {
             closeAll();
         }
@@ -443,7 +447,7 @@ public final class LockServiceCell implements AutoCloseable {
         replicas.resumeAll();
         Future<Void> clientsClosed = clients.shutdown();
         if (replicas.isMajorityRunning()) {
-            Await.quietly("closing the clients", clientsClosed, CLIENT_WAIT_MS);
+            Await.quietly("closing the clients", clientsClosed, CLIENT_TIMEOUT_MS);
         }
         replicas.close();
         clients.close();

@@ -25,9 +25,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * extension of that annotation.
  *
  * <p>The cell starts when the first such parameter is needed. It is shared by all tests of the class and its nested classes, unless
- * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. The exception is a
- * shared cell whose client or session is a parameter of a constructor or of a {@code BeforeAll} method: all tests of the class then share
- * that client and session.
+ * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. But if the cell is
+ * shared, and a constructor or a {@code BeforeAll} method takes a client or session, all tests of the class share that client and session.
  *
  * <p>A shared cell is repaired after every test; see {@link LockServiceCell#repair()}.
  *
@@ -35,8 +34,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 public final class LockServiceExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
     /**
-     * Annotations that this extension ignores when it decides whether to provide a parameter. They are matched by simple name, because many
-     * libraries have their own.
+     * This extension normally leaves an annotated parameter to other extensions. These annotations are exempt from that rule. They are
+     * matched by simple name, because many libraries have their own.
      */
     private static final Set<String> IGNORED_ANNOTATIONS =
             Set.of("Deprecated", "NonNull", "Nonnull", "NotNull", "Nullable");
@@ -75,7 +74,7 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
         Class<?> type = parameter.getParameter().getType();
         return (type == LockServiceCell.class || type == LockServiceClient.class || type == Session.class)
                 && Arrays.stream(parameter.getParameter().getAnnotations())
-                        .allMatch(LockServiceExtension::allowsThisExtension)
+                        .allMatch(LockServiceExtension::allowsInjectionByThisExtension)
                 && Arrays.stream(parameter.getDeclaringExecutable().getAnnotations())
                         .noneMatch(each -> INJECTION_ANNOTATIONS.contains(
                                 each.annotationType().getSimpleName()))
@@ -89,7 +88,7 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
         return springResolver.filter(other -> ((Predicate<ExtensionContext>) other).test(context));
     }
 
-    private static boolean allowsThisExtension(Annotation annotation) {
+    private static boolean allowsInjectionByThisExtension(Annotation annotation) {
         List<ExtendWith> extensions = annotation instanceof ExtendWith direct
                 ? List.of(direct)
                 : AnnotationSupport.findRepeatableAnnotations(annotation.annotationType(), ExtendWith.class);

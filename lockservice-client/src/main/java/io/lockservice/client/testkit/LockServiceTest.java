@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks a test class that uses a cell, or a single test, which then has a cell of its own. {@link LockServiceExtension} lists the
+ * Provides a cell to a test class or a test method. An annotated method gets a cell of its own. {@link LockServiceExtension} lists the
  * parameters that tests can have.
  *
  * <p>The annotation also takes effect on a superclass, an interface, an enclosing class, or an annotation of your own. The one nearest to
@@ -34,8 +34,8 @@ public @interface LockServiceTest {
      * Whether every test gets a cell of its own. Otherwise all tests of the class share one with its files and locks, and its
      * faults are repaired after every test.
      *
-     * <p>With a cell per test, {@code BeforeAll} and {@code AfterAll} methods get a separate one. A constructor gets the cell of its
-     * test only with JUnit 5.12 or later and an instance per test.
+     * <p>With a cell per test, {@code BeforeAll} and {@code AfterAll} methods get a separate cell. A constructor gets the same cell as the
+     * test method only with JUnit 5.12 or later and the {@code PER_METHOD} lifecycle.
      */
     boolean cellPerTest() default false;
 }

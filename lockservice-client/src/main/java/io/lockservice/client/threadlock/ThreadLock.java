@@ -21,13 +21,12 @@ import org.jspecify.annotations.Nullable;
  * A lock of the cell as a {@link Lock} of the JDK. It is reentrant, and only one thread in all programs holds it at a time.
  * Locking it again does not involve the cell.
  *
- * <p>While the session is in jeopardy, it is unknown whether the lock is held. Locking it again then waits until that is known,
- * as long as the caller allows; {@link #tryLock()} returns false at once. The outer hold is not affected: only its own
- * {@link #unlock()} ends it.
+ * <p>While the session is in jeopardy, it is unknown whether the lock is held. A reentrant call then waits until that is known, up to its
+ * timeout; {@link #tryLock()} returns false at once. If such a call gives up, the thread must still {@link #unlock()} its earlier hold.
  *
- * <p>If the lock was lost, the next call of the thread that held it ends the hold completely, however often the thread had
- * locked it: {@link #tryLock()} returns false, {@link #lock()} and {@link #unlock()} throw {@link LostLockException}. Other
- * threads need not wait for that, and may already have the lock.
+ * <p>If the lock was lost, the next call by the thread that held it resets the hold count to zero and reports the loss: {@link #tryLock()}
+ * returns false, {@link #lock()} and {@link #unlock()} throw {@link LostLockException}. Other threads need not wait for that, and may
+ * already have the lock.
  *
  * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held. If the cell does not answer,
  * {@link #lock()} and {@link #lockInterruptibly()} throw one after the client's operation timeout. {@code tryLock} returns false instead,
@@ -62,7 +61,7 @@ public final class ThreadLock implements Lock {
      * of this program holds the lock.
      */
     public OptionalLong token() {
-        HeldLock current = ownOrOtherThreadsLock();
+        HeldLock current = findHeldLock();
         return current == null || !current.isHeld() ? OptionalLong.empty() : OptionalLong.of(current.token());
     }
 
@@ -82,7 +81,7 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Locks like {@link #lock()}, for a {@code try} statement that unlocks:
+     * Locks like {@link #lock()}, and returns an object that unlocks when it is closed:
      *
      * <pre>{@code
      * try (ThreadLock.Held held = lock.hold()) {
@@ -96,7 +95,7 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Returns this thread's existing hold, for a {@code try} statement that unlocks it.
+     * Wraps the lock that this thread already holds in an object that unlocks when it is closed, for try-with-resources.
      *
      * <p>Prefer this to {@link #unlock()} in a {@code finally} block. If both the work and the unlock throw, the {@code try} statement
      * keeps the work's exception and adds the other as suppressed. A {@code finally} block would lose the work's exception.
@@ -111,8 +110,8 @@ public final class ThreadLock implements Lock {
      * A lock that a thread holds. Closing this object unlocks it.
      *
      * @param lock the lock
-     * @param token the fencing token for writes under the lock. It stays the same after the lock is lost, so that such writes
-     *     are refused
+     * @param token the fencing token for writes under the lock. It stays the same after the lock is lost, so that late writes can be
+     *     refused for their stale token
      */
     public record Held(ThreadLock lock, long token) implements AutoCloseable {
         /** Calls {@link ThreadLock#unlock()}. */
@@ -149,7 +148,7 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Ends one hold. The outermost call releases the lock, and waits up to 3 s for the cell to confirm. If the cell does not
+     * Decrements the hold count. The outermost call releases the lock, and waits up to 3 s for the cell to confirm. If the cell does not
      * answer, that is no error: the release is retried, and the lock is free when the lease ends at the latest.
      *
      * <p>If this method throws in a {@code finally} block, its exception replaces that of the work: see {@link #held}.
@@ -187,7 +186,7 @@ public final class ThreadLock implements Lock {
      * is in jeopardy also counts as a loss. Does nothing if no thread of this program holds the lock.
      */
     public void onLost(Runnable action) {
-        HeldLock current = ownOrOtherThreadsLock();
+        HeldLock current = findHeldLock();
         if (current != null) {
             current.onLost(reason -> action.run());
         }
@@ -212,8 +211,11 @@ public final class ThreadLock implements Lock {
         return hold;
     }
 
-    /** This thread's hold, even if it is lost. If there is none, the hold of another thread of this program. */
-    private @Nullable HeldLock ownOrOtherThreadsLock() {
+    /**
+     * Returns the {@link HeldLock} of the calling thread, even if it is lost. Otherwise returns that of another thread of this program, or
+     * null.
+     */
+    private @Nullable HeldLock findHeldLock() {
         Hold ownHold = locks.holds().get(locks, name);
         return ownHold == null ? locks.heldLocksByName().get(name) : ownHold.lock;
     }
@@ -332,7 +334,7 @@ public final class ThreadLock implements Lock {
         return interruptibly ? call.get(nanos) : call.getUninterruptibly(nanos);
     }
 
-    /** Ends this thread's hold. */
+    /** Removes the local record that this thread holds the lock, whatever its hold count. */
     private void endHold(Hold hold) {
         lastUsedAtNanos = locks.nanoTime();
         locks.holds().remove(locks, name);

@@ -48,7 +48,7 @@ public final class ThreadLocks implements AutoCloseable {
         return new ThreadLocks(client, null, new SharedSession(client, options));
     }
 
-    /** Locks that are held with this session. After it has ended, no lock can be acquired. */
+    /** Creates a {@code ThreadLocks} that uses the caller's session. After that session has ended, no lock can be acquired. */
     public static ThreadLocks with(Session session) {
         return new ThreadLocks(session.client(), session, null);
     }
@@ -68,15 +68,15 @@ public final class ThreadLocks implements AutoCloseable {
      */
     public void forgetUnused(long ageMs) {
         long sinceNanos = nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs);
-        locks.values().removeIf(lock -> lock.isUnusedSince(sinceNanos) && isFree(lock.name()));
+        locks.values().removeIf(lock -> lock.isUnusedSince(sinceNanos) && isNotHeldByAnyThread(lock.name()));
     }
 
     /**
      * Closes this object, so that no lock can be acquired any more. If the session was passed in, locks stay held until they are unlocked.
      *
-     * <p>If this object has its own session, other threads that hold a lock are told that it is lost, and have the client's operation
-     * timeout to unlock. Then the session is closed, which releases its locks and makes waiting threads fail. If a thread does not unlock
-     * in time, the lease runs out instead.
+     * <p>If this object has its own session, other threads that hold a lock are told that it is lost, and must unlock within the client's
+     * operation timeout. Then the session is closed, which releases its locks and makes waiting threads fail. If a thread does not unlock
+     * in time, the session is left to expire instead.
      *
      * <p>This method waits up to 10 s for all that. On an event loop, the closing starts but this method does not wait.
      */
@@ -96,7 +96,7 @@ public final class ThreadLocks implements AutoCloseable {
      * Whether no thread of this program holds the lock. Also removes a lost lock from {@link #heldLocksByName}, because its thread may have
      * ended without unlocking.
      */
-    private boolean isFree(String name) {
+    private boolean isNotHeldByAnyThread(String name) {
         return heldLocksByName.computeIfPresent(name, (key, lock) -> lock.isOver() ? null : lock) == null;
     }
 
@@ -123,7 +123,7 @@ public final class ThreadLocks implements AutoCloseable {
         return ownSession != null && ownSession.isOpening();
     }
 
-    /** Whether an expired session is replaced. */
+    /** Whether this object opens a new session after an expiry. It does not if the caller has passed in the session. */
     boolean replacesExpiredSession() {
         return ownSession != null;
     }

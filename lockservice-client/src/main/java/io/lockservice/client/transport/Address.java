@@ -35,7 +35,7 @@ public record Address(String host, int port, boolean tls) {
         Matcher parts = URL.matcher(url.strip());
         if (!parts.matches() || (parts.group(1) == null && parts.group(3) == null)) {
             throw new IllegalArgumentException(
-                    "'" + withoutUser(url) + "' is not a replica's address; write it as http://host:port");
+                    "'" + redactUserInfo(url) + "' is not a replica's address; write it as http://host:port");
         }
         boolean tls = "https".equalsIgnoreCase(parts.group(1));
         int port = parts.group(3) == null ? tls ? HTTPS_PORT : HTTP_PORT : Integer.parseInt(parts.group(3));
@@ -48,7 +48,7 @@ public record Address(String host, int port, boolean tls) {
     }
 
     /** Removes the user name and the password, which must not appear in a log. */
-    private static String withoutUser(String url) {
+    private static String redactUserInfo(String url) {
         return url.replaceFirst("[^/]*@", "...@");
     }
 

@@ -10,8 +10,11 @@ public enum Lane {
     KEEP_ALIVE,
     /** Calls that are answered at once. */
     CALL,
-    /** Calls that may wait at the cell for long. */
+    /** Calls that the cell may leave unanswered for a long time, such as long polls. */
     WAIT,
-    /** The single long poll that waits for a change of the cell's members. It does not count against the limits of the program's calls. */
+    /**
+     * The single long poll that waits for a change of the cell's members. It does not count against the client's limits on concurrent
+     * calls.
+     */
     MEMBERS
 }

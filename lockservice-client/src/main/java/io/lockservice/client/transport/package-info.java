@@ -1,8 +1,8 @@
 /**
  * Sends one request to one replica, and returns its answer.
  *
- * <p>Retries, sessions and locks do not belong here, but in the packages above. Not for programs: this package may change in
- * every version.
+ * <p>Retries, sessions and locks do not belong here, but in the packages that use this one. This package is internal, and may change in any
+ * release.
  */
 @NullMarked
 package io.lockservice.client.transport;

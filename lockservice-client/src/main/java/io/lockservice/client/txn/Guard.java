@@ -57,20 +57,24 @@ public final class Guard {
         return new Guard(JsonObject.of("session", session));
     }
 
-    /** Holds if the cell's leader has not changed since {@link TransactionResult#epoch} was {@code epoch}. */
+    /** Holds if the cell's leader has not changed since an earlier transaction. Pass that transaction's {@link TransactionResult#epoch}. */
     public static Guard epoch(long epoch) {
         return new Guard(JsonObject.of("epoch", epoch));
     }
 
     /**
-     * Orders the pipelined transactions of a session. The cell keeps a sequence number for each session, its <i>turn</i>, which starts at
-     * 0. The guard holds if {@code from <= turn < next}. If all guards hold, the turn becomes {@code next}, even if a step fails.
+     * Keeps the transactions of a session in order when several are in flight at once. The cell keeps a sequence number for each session,
+     * its <i>turn</i>, which starts at 0. The guard holds if {@code from <= turn < next}. If all guards hold, the turn becomes
+     * {@code next}, even if a step fails.
      */
     public static Guard turn(long from, long next) {
         return new Guard(JsonObject.of("from", from, "turn", next));
     }
 
-    /** Always holds, and sets the session's turn as {@link #turn(long, long)} does. */
+    /**
+     * Returns a guard that always holds. It sets the session's transaction sequence number to {@code next}, as {@link #turn(long, long)}
+     * does, but does not check the old value.
+     */
     public static Guard turn(long next) {
         return new Guard(JsonObject.of("turn", next));
     }

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Step<T> {
     final JsonObject json;
-    final Function<NodeApi.Result, T> reader;
+    final Function<NodeApi.Result, T> resultDecoder;
 
     private final @Nullable Committer committer;
 
-    private Step(JsonObject json, Function<NodeApi.Result, T> reader, @Nullable Committer committer) {
+    private Step(JsonObject json, Function<NodeApi.Result, T> resultDecoder, @Nullable Committer committer) {
         this.json = json;
-        this.reader = reader;
+        this.resultDecoder = resultDecoder;
         this.committer = committer;
     }
 
@@ -58,12 +58,15 @@ public final class Step<T> {
         return stepWithoutResult(operationJson("delete", name));
     }
 
-    /** Creates a directory in one that exists. Fails with {@code node-exists} if the name is taken. */
+    /** Creates a directory. Its parent directory must exist. Fails with {@code node-exists} if the name is taken. */
     public static Step<Stat> makeDirectory(String name) {
         return stepReturningStat(operationJson("mkdir", name));
     }
 
-    /** Creates a file with a {@linkplain Stat#ledger ledger}, below a node that exists. Fails with {@code node-exists} if the name is taken. */
+    /**
+     * Creates a file, whose parent must exist. The file gets a {@linkplain Stat#ledger ledger}: attributes and ZooKeeper-style version
+     * counters. Fails with {@code node-exists} if the name is taken.
+     */
     public static Step<Stat> create(String name, byte[] content, Lifetime lifetime) {
         return create(name, content, lifetime, Map.of());
     }
@@ -88,7 +91,10 @@ public final class Step<T> {
                 createOperationJson(prefix, content, lifetime, attributes).put("sequential", true));
     }
 
-    /** Replaces the content of a file that exists. The file has a {@linkplain Stat#ledger ledger} afterwards. */
+    /**
+     * Replaces the content of a file that exists. The file gets a {@linkplain Stat#ledger ledger} (attributes and ZooKeeper-style version
+     * counters) if it has none.
+     */
     public static Step<Stat> update(String name, byte[] content) {
         return update(name, content, Map.of());
     }
@@ -135,7 +141,8 @@ public final class Step<T> {
     }
 
     /**
-     * Acquires a lock directly in the cell, bypassing the client's queue of the session's own requests. For recipes.
+     * Acquires a lock directly in the cell, bypassing the local queue in which the session's requests for the same lock wait for each
+     * other. Only for the client's own recipes.
      *
      * @hidden
      */
@@ -144,7 +151,8 @@ public final class Step<T> {
     }
 
     /**
-     * Releases the session's lock of {@code name} directly in the cell, whichever request has acquired it. For recipes.
+     * Releases the session's lock of {@code name} directly in the cell, whichever request has acquired it. Only for the client's own
+     * recipes.
      *
      * @hidden
      */

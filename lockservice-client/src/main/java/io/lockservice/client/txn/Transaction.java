@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guards and two lists of steps. The cell executes one list in one revision: {@link #then} if all guards hold, and else
- * {@link #otherwise}. If a step fails, no step is executed, and the commit fails with the problem of that step.
+ * An atomic if-then-else, as in etcd: conditions, called guards, and two lists of steps. The cell executes one of the lists, in a single
+ * revision: {@link #then} if all guards hold, and else {@link #otherwise}. If a step fails, no step is executed, and the commit fails with
+ * the problem of that step.
  *
  * <pre>{@code
  * Step<Contents> current = Step.read(name);
@@ -41,17 +42,17 @@ public final class Transaction {
     private final List<Guard> guards;
     private final List<Step<?>> then;
     private final List<Step<?>> otherwise;
-    private final @Nullable OutcomeUnknownException unknownOutcome;
+    private final @Nullable OutcomeUnknownException earlierCommitFailure;
 
     private Transaction(
             List<Guard> guards,
             List<Step<?>> then,
             List<Step<?>> otherwise,
-            @Nullable OutcomeUnknownException unknownOutcome) {
+            @Nullable OutcomeUnknownException earlierCommitFailure) {
         this.guards = guards;
         this.then = then;
         this.otherwise = otherwise;
-        this.unknownOutcome = unknownOutcome;
+        this.earlierCommitFailure = earlierCommitFailure;
     }
 
     /** A transaction with these guards, and no steps yet. */
@@ -81,7 +82,7 @@ public final class Transaction {
 
     /** Same as {@link #then(Step...)}. */
     public Transaction then(List<? extends Step<?>> steps) {
-        return new Transaction(guards, concatSteps(then, steps), otherwise, unknownOutcome);
+        return new Transaction(guards, concatSteps(then, steps), otherwise, earlierCommitFailure);
     }
 
     /** Adds steps for the case that a guard does not hold. */
@@ -91,14 +92,15 @@ public final class Transaction {
 
     /** Same as {@link #otherwise(Step...)}. */
     public Transaction otherwise(List<? extends Step<?>> steps) {
-        return new Transaction(guards, then, concatSteps(otherwise, steps), unknownOutcome);
+        return new Transaction(guards, then, concatSteps(otherwise, steps), earlierCommitFailure);
     }
 
     /**
      * Returns a copy for retrying a commit whose outcome is unknown. The cell detects the duplicate, so the transaction is executed at most
      * once: see {@link Operation#settling}. Commit it with the same session or client as before.
      *
-     * @throws IllegalStateException if it has steps for locks, because the client has released those locks by now
+     * @throws IllegalStateException if the transaction has lock steps. The client releases those locks when the outcome is unknown, so a
+     *     retry could not return them
      */
     public Transaction settling(OutcomeUnknownException failure) {
         if (findCommitter().isPresent()) {
@@ -134,9 +136,9 @@ public final class Transaction {
     }
 
     /**
-     * If a guard has failed, records the sequencer of every {@link Guard#held} as refused, because the cell does not say which guard it
-     * was. {@code HeldLock.close} uses this record: it throws only for a loss that the program has not noticed, and a program whose
-     * sequencer was refused has noticed.
+     * Records the sequencers in the guards as refused, if a guard has failed. {@code HeldLock.close} throws only for a lost lock that the
+     * program has not noticed, and a failed {@link Guard#held} counts as noticing. All sequencers are recorded, because the cell does not
+     * say which guard has failed.
      */
     private TransactionResult recordRefusedSequencers(TransactionResult result, LockServiceClient client) {
         if (!result.succeeded()) {
@@ -148,7 +150,8 @@ public final class Transaction {
     }
 
     /**
-     * Builds the HTTP call of this transaction. No step may have a {@link Committer}.
+     * Builds the HTTP call of this transaction. Steps that need a {@link Committer}, such as lock steps, must have been
+     * replaced first.
      *
      * @hidden
      */
@@ -159,7 +162,7 @@ public final class Transaction {
         putJsonArray(body, "else", otherwise.stream().map(each -> each.json));
         boolean writes = guards.stream().anyMatch(Guard::setsSessionTurn)
                 || concatSteps(then, otherwise).stream().anyMatch(Step::isWriteOperation);
-        OutcomeUnknownException earlier = unknownOutcome;
+        OutcomeUnknownException earlier = earlierCommitFailure;
         return NodeApi.runTransaction(body, writes)
                 .with(operation -> earlier == null ? operation : operation.settling(earlier))
                 .raw()
@@ -185,7 +188,7 @@ public final class Transaction {
                 guards,
                 then.stream().flatMap(replacement).toList(),
                 otherwise.stream().flatMap(replacement).toList(),
-                unknownOutcome);
+                earlierCommitFailure);
     }
 
     private Optional<Committer> findCommitter() {

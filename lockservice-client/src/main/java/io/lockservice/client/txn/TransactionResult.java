@@ -31,7 +31,7 @@ public final class TransactionResult {
         }
         Map<Step<?>, @Nullable Object> results = new HashMap<>();
         for (int i = 0; i < all.size(); i++) {
-            results.put(steps.get(i), steps.get(i).reader.apply(all.get(i)));
+            results.put(steps.get(i), steps.get(i).resultDecoder.apply(all.get(i)));
         }
         return new TransactionResult(reply.value().succeeded(), reply.revision(), reply.epoch(), results);
     }
@@ -67,7 +67,7 @@ public final class TransactionResult {
     }
 
     /**
-     * Adds the results of a {@link Committer}'s steps.
+     * Returns a copy with more results. A {@link Committer} uses it for the steps that it handles in the client, such as lock steps.
      *
      * @hidden
      */

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The verticle is deployed when this instance is elected and undeployed when the leadership ends. That happens before the lock is
  * released, so the next instance deploys its verticle only after this one has stopped. If the lease is not renewed, the undeployment begins
- * one {@linkplain ElectionOptions#stopMarginMs stop margin} before the lease ends. A paused program may still be late, so send the
- * leadership's token with everything the verticle writes. If a deployment fails, this instance gives up the leadership and tries again
- * after increasing pauses.
+ * one {@linkplain ElectionOptions#stopMarginMs stop margin} before the lease ends. A paused program may still stop too late, so send the
+ * leadership's fencing token with everything the verticle writes. If a deployment fails, this instance gives up the leadership and tries
+ * again after increasing pauses.
  *
- * <p>The candidacy belongs to the given Vert.x and ends in an orderly way when that is closed.
+ * <p>When the given Vert.x is closed, this instance leaves the election in an orderly way.
  *
  * <p>All methods are thread-safe and never block. Vert.x calls the verticle's own methods as usual.
  */
@@ -116,8 +116,8 @@ public final class ElectedVerticle {
     /**
      * Ends the candidacy. Completes when the verticle has stopped here and the lock is released. Further calls have no effect.
      *
-     * <p>If the client runs on the same Vert.x, call this before you close Vert.x. Otherwise the next instance has to wait for the
-     * lease.
+     * <p>If the client runs on the same Vert.x, call this before you close Vert.x. Otherwise the next instance has to wait until this one's
+     * lease has expired.
      */
     public Future<Void> undeploy() {
         return election.shutdown().transform(down -> {
@@ -146,27 +146,27 @@ public final class ElectedVerticle {
 
     /** A verticle without work of its own that ends the candidacy when its Vert.x is closed. */
     private static final class CloseHookVerticle implements Deployable {
-        private final Function<Context, ElectedVerticle> start;
-        private volatile @Nullable ElectedVerticle started;
+        private final Function<Context, ElectedVerticle> startCandidacy;
+        private volatile @Nullable ElectedVerticle electedVerticle;
 
-        CloseHookVerticle(Function<Context, ElectedVerticle> start) {
-            this.start = start;
+        CloseHookVerticle(Function<Context, ElectedVerticle> startCandidacy) {
+            this.startCandidacy = startCandidacy;
         }
 
         @Override
         public Future<?> deploy(Context context) {
-            started = start.apply(context);
+            electedVerticle = startCandidacy.apply(context);
             return Future.succeededFuture();
         }
 
         @Override
         public Future<?> undeploy(Context context) {
-            ElectedVerticle present = started;
+            ElectedVerticle present = electedVerticle;
             return present == null ? Future.succeededFuture() : present.endCandidacy(context.owner());
         }
 
         ElectedVerticle onDeployed(String id) {
-            ElectedVerticle present = started;
+            ElectedVerticle present = electedVerticle;
             if (present == null) {
                 throw new IllegalStateException("not deployed");
             }

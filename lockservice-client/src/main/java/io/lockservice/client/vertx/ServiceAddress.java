@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record ServiceAddress(String service, @Nullable String tag, List<String> moreTags) implements SocketAddress {
     /**
      * Whether {@link #host} must return the service's name, which is so from Vert.x 5.1 on. Vert.x 5.0 fills in the {@code Host} header
-     * itself if the address has no host. The class {@code HttpClientConfig} tells the two apart, because 5.0 lacks it.
+     * itself if the address has no host. The class {@code HttpClientConfig} exists only since 5.1, so its presence reveals the version.
      */
     private static final boolean VERTX_NEEDS_HOST_NAME =
             RequestOptions.class.getResource("HttpClientConfig.class") != null;
@@ -56,8 +56,8 @@ public record ServiceAddress(String service, @Nullable String tag, List<String> 
     /**
      * Returns options for a request to this address, with the name of the service as the header {@code Host}.
      *
-     * <p>TLS then checks an instance's certificate against its address. With {@code setServer} instead, the header and the check depend on
-     * the version of Vert.x.
+     * <p>TLS then checks an instance's certificate against the instance's own address, not the service's name. If you pass this record to
+     * {@code setServer} yourself, the header and the check depend on the version of Vert.x.
      */
     public RequestOptions request() {
         return new RequestOptions().setServer(new WithoutHost(this)).putHeader(HttpHeaders.HOST, service);

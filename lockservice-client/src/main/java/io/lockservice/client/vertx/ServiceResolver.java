@@ -59,14 +59,14 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
         return new Resolver<>(registry);
     }
 
-    /** The service behind an address, and the endpoint that Vert.x built from its last known instances. */
-    private static final class State<E> {
+    /** A resolved address: its service, and the Vert.x endpoint (the servers to balance over) for the service's last known instances. */
+    private static final class ResolvedService<E> {
         private final Service service;
         private final ServiceAddress address;
         private final EndpointBuilder<E, ServiceInstance> emptyBuilder;
-        private volatile @Nullable BuiltEndpoint<E> lastBuilt;
+        private volatile @Nullable BuiltEndpoint<E> lastBuiltEndpoint;
 
-        State(Service service, ServiceAddress address, EndpointBuilder<E, ServiceInstance> emptyBuilder) {
+        ResolvedService(Service service, ServiceAddress address, EndpointBuilder<E, ServiceInstance> emptyBuilder) {
             this.service = service;
             this.address = address;
             this.emptyBuilder = emptyBuilder;
@@ -75,7 +75,7 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
         /** Returns the same endpoint until the instances change, because the load balancer keeps its state there. */
         E endpoint() {
             List<ServiceInstance> currentInstances = service.instances();
-            BuiltEndpoint<E> last = lastBuilt;
+            BuiltEndpoint<E> last = lastBuiltEndpoint;
             if (last != null && last.instances.equals(currentInstances)) {
                 return last.endpoint;
             }
@@ -87,14 +87,14 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
                 }
             }
             BuiltEndpoint<E> next = new BuiltEndpoint<>(currentInstances, builder.build());
-            lastBuilt = next;
+            lastBuiltEndpoint = next;
             return next.endpoint;
         }
     }
 
     private record BuiltEndpoint<E>(List<ServiceInstance> instances, E endpoint) {}
 
-    private static final class Resolver<E> implements EndpointResolver<ServiceAddress, ServiceInstance, State<E>, E> {
+    private static final class Resolver<E> implements EndpointResolver<ServiceAddress, ServiceInstance, ResolvedService<E>, E> {
         private final NameRegistry registry;
 
         Resolver(NameRegistry registry) {
@@ -116,23 +116,23 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
         }
 
         @Override
-        public Future<State<E>> resolve(ServiceAddress address, EndpointBuilder<E, ServiceInstance> builder) {
-            return registry.resolve(address.service()).map(service -> new State<>(service, address, builder));
+        public Future<ResolvedService<E>> resolve(ServiceAddress address, EndpointBuilder<E, ServiceInstance> builder) {
+            return registry.resolve(address.service()).map(service -> new ResolvedService<>(service, address, builder));
         }
 
         @Override
-        public E endpoint(State<E> state) {
+        public E endpoint(ResolvedService<E> state) {
             return state.endpoint();
         }
 
         @Override
-        public boolean isValid(State<E> state) {
+        public boolean isValid(ResolvedService<E> state) {
             return !state.service.isClosed();
         }
 
         /** Does nothing: the registry keeps the service up to date for other users and later calls. */
         @Override
-        public void dispose(State<E> state) {}
+        public void dispose(ResolvedService<E> state) {}
 
         @Override
         public void close() {}

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a node in a {@link TreeCache} has changed.
  *
- * @param name the node's name, with the cell spelled as in the cache's root, such as {@code local}
+ * @param name the node's full name. It begins with {@code /ls/local} if the cache's root does
  * @param before null if the node is new
  * @param after null if the node is gone
  */

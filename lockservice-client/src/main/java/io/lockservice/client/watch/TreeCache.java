@@ -28,19 +28,19 @@ import org.jspecify.annotations.Nullable;
  * A local copy of a file, or of a directory with everything below it, like Curator's {@code CuratorCache}. It needs no session, and never
  * delays a writer. Thread-safe, and no method waits for the cell.
  *
- * <p>The copy goes from one state that the cell has had to a later one, so the changes of a transaction appear together. It may skip
- * states. While the cell cannot be reached, it keeps the last one. If events are lost, it loads the tree again and reports the differences.
+ * <p>The copy is always a consistent snapshot of one revision, so the changes of a transaction appear together. It may skip revisions.
+ * While the cell cannot be reached, it keeps its last state. If events are lost, it loads the tree again and reports the differences.
  *
  * <p>If the given root begins with {@code /ls/local}, so do all names in the copy. A directory has empty content. A node's stat is not
  * updated by the events of its children, so {@code childCount} and {@code childGeneration} may be outdated.
  *
- * <p>The tree is in the heap twice during a load. The copy is not updated while files change faster than it can read them, because events
- * keep no old contents. It leaves out what the client may not read, and all below it. If the client may no longer read the root, the copy
- * keeps its last state, and listeners get {@code interrupted}.
+ * <p>A reload needs heap for both the old and the new tree. The copy is not updated while files change faster than it can read them,
+ * because the cell sends only a file's latest content. The copy leaves out nodes that the client may not read, and their descendants. If
+ * the client may no longer read the root, the copy keeps its last state, and listeners get {@code interrupted}.
  *
- * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait meanwhile. It loads on
- * average at most 10 kB/s, so 100,000 small files reload only about every 70 minutes. The leader answers these loads, so 1,000 copies can
- * cost it 10 MB/s.
+ * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait during a reload. A large
+ * tree is reloaded less often, to keep the average at 10 kB/s or less: 100,000 small files reload only about every 70 minutes. The leader
+ * answers these loads, so 1,000 copies can cost it 10 MB/s.
  */
 public final class TreeCache implements AutoCloseable {
     /**
@@ -49,7 +49,7 @@ public final class TreeCache implements AutoCloseable {
     private static final long MIN_RELOAD_INTERVAL_MS = 60_000;
 
     /** The average rate that periodic reloads must not exceed. A large tree is therefore reloaded less often. */
-    private static final long RELOAD_BYTES_PER_MS = 10;
+    private static final long MAX_RELOAD_BYTES_PER_MS = 10;
 
     private final Loop loop;
     private final String root;
@@ -128,7 +128,7 @@ public final class TreeCache implements AutoCloseable {
                 if (slash < 0) {
                     children.put(next.getKey(), next.getValue());
                 }
-                // '0' follows '/', so this jumps over all that is below a child.
+                // Skip the child's descendants. They all sort before "<child>0", as '0' follows '/' in ASCII.
                 next = slash < 0
                         ? nodes.higherEntry(next.getKey())
                         : nodes.ceilingEntry(next.getKey().substring(0, slash) + '0');
@@ -145,7 +145,7 @@ public final class TreeCache implements AutoCloseable {
         return PendingTreeState.spelledLike(root, name);
     }
 
-    /** All nodes at one revision, with the root, by their full names. Takes time in proportion to their number. */
+    /** Returns a consistent copy of all cached nodes, including the root, by their full names. Takes time in proportion to their number. */
     public SortedMap<String, Contents> snapshot() {
         synchronized (nodes) {
             return Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
@@ -182,13 +182,14 @@ public final class TreeCache implements AutoCloseable {
             feed.hurry();
             return Future.succeededFuture();
         }
-        boolean isDue = loop.nanoTime() - nextReloadAtNanos >= 0;
+        boolean isReloadDue = loop.nanoTime() - nextReloadAtNanos >= 0;
         if (next.lacksContent()) {
-            // An event lacked its content because the file has changed again, so wait for the event of that change. The
-            // client may have lost the permission to see it, so reload if the batch is empty or a reload is due.
-            return batch.events().isEmpty() || isDue ? loadTree() : Future.succeededFuture();
+            // An event came without the file's content, because the file has changed again. Wait for the event of that
+            // later change. It never arrives if the client may no longer read the file, so reload the tree if this
+            // batch is empty or the periodic reload is due.
+            return batch.events().isEmpty() || isReloadDue ? loadTree() : Future.succeededFuture();
         }
-        return publishUpdate(next, batch.revision()).compose(notified -> isDue ? loadTree() : Future.succeededFuture());
+        return publishUpdate(next, batch.revision()).compose(notified -> isReloadDue ? loadTree() : Future.succeededFuture());
     }
 
     private Future<Void> publishUpdate(PendingTreeState next, long batchRevision) {
@@ -235,7 +236,7 @@ public final class TreeCache implements AutoCloseable {
                 })
                 .map(loaded -> {
                     pendingState = loading;
-                    long reloadMs = Math.max(MIN_RELOAD_INTERVAL_MS, loading.loadedBytes() / RELOAD_BYTES_PER_MS);
+                    long reloadMs = Math.max(MIN_RELOAD_INTERVAL_MS, loading.loadedBytes() / MAX_RELOAD_BYTES_PER_MS);
                     nextReloadAtNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);
                     feed.hurry();
                     return null;

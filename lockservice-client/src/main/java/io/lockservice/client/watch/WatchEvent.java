@@ -62,8 +62,8 @@ public final class WatchEvent {
     }
 
     /**
-     * The node's name, with the cell's real name; empty for the expiry of a session. To compare it with the name that you watch, use
-     * {@link #nameAsWatched}.
+     * The node's full name, with the cell's real name instead of {@code local}; empty for the expiry of a session. To compare it with the
+     * name that you watch, use {@link #nameAsWatched}.
      */
     public String name() {
         return rawEvent.name();
@@ -108,7 +108,7 @@ public final class WatchEvent {
         return rawEvent.token();
     }
 
-    /** Who has caused the event. Empty if the cell did. */
+    /** The principal whose request caused the event. Empty if the cell itself caused it. */
     public String principal() {
         return rawEvent.principal();
     }

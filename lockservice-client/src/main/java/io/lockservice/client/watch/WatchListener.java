@@ -9,8 +9,9 @@ public interface WatchListener extends OutageListener {
     void changed(List<WatchEvent> events);
 
     /**
-     * Called when events were missed, so read the current state again. The watch continues after {@link Gap#revision}. This happens if the
-     * cell has dropped the events, if the events of one revision do not fit into a reply, or if the cell was recreated or restored.
+     * Called when the watch has missed events. The listener should then read the current state again. The watch continues after
+     * {@link Gap#revision}. This happens if the cell has dropped the events, if the events of one revision do not fit into a reply, or if
+     * the cell was recreated or restored.
      */
     default void missed(Gap gap) {}
 }

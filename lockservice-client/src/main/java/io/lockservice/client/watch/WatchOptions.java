@@ -41,7 +41,8 @@ public final class WatchOptions {
 
     /**
      * Returns a copy that reports the events after this revision, instead of those after the start of the watch. A revision that the cell
-     * has not reached is reported as a {@link Gap}. For a stored position, use {@link #since(long, String)}.
+     * has not reached is reported as a {@link Gap}. To resume from a revision that you have stored, use {@link #since(long, String)}, which
+     * also detects that the cell was replaced.
      */
     public WatchOptions since(long revision) {
         return since(revision, "");

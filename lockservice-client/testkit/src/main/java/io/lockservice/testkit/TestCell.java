@@ -9,8 +9,9 @@ import java.util.Map;
 /**
  * A cell for tests: real replicas in this JVM, each with its own ports and data. The test decides what fails; nothing fails by itself.
  *
- * <p>Each client has a name, and reaches the cell through a network of that name. Every call returns after it has taken effect, and throws
- * {@link IllegalStateException} if that takes more than 30 s. Use the cell from one thread at a time, and not from an event loop.
+ * <p>Each client has a name, and reaches the cell through its own simulated network, which has the same name. Every call returns after it
+ * has taken effect, and throws {@link IllegalStateException} if that takes more than 30 s. Use the cell from one thread at a time, and not
+ * from an event loop.
  *
  * <p>Later releases may add methods, so do not implement this interface.
  */
