@@ -5,6 +5,7 @@ import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
+import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
@@ -124,7 +125,17 @@ public final class Retries {
                 && (refusal == null
                         ? Backoff.logLevel(failures) == System.Logger.Level.WARNING && mayWarnOfOutage()
                         : isNew(refusal));
-        log.log(warns ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG, what + ": " + failure.getMessage());
+        // The exception advises a repeat with its key, which is not the reader's job.
+        String reason = failure instanceof OutcomeUnknownException unknown
+                ? unknown.code() + ": " + lastAttempt(unknown)
+                : failure.getMessage();
+        log.log(warns ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG, what + ": " + reason);
+    }
+
+    /** Says why the last attempt of a write failed, without advice. */
+    public static String lastAttempt(OutcomeUnknownException unknown) {
+        Throwable cause = unknown.getCause();
+        return "the last attempt: " + (cause == null ? "no answer" : cause.getMessage());
     }
 
     /**

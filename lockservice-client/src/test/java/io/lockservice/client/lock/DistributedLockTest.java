@@ -317,6 +317,8 @@ class DistributedLockTest {
             fixture.time.advanceMs(600_000);
             assertEquals(1, log.messages().size(), () -> log.messages().toString());
             assertTrue(log.messages().get(0).contains("still waiting for the lock of " + NAME));
+            assertTrue(log.messages().get(0).contains("outcome-unknown: the last attempt"), log.messages()::toString);
+            assertFalse(log.messages().get(0).contains("same key"), log.messages()::toString);
         }
     }
 

@@ -10,6 +10,7 @@ import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.Retries;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -89,7 +90,7 @@ public final class ExitStatus {
         }
         if (failure instanceof OutcomeUnknownException unknown) {
             return "no answer in time, and the request may have been executed. Check before you repeat it ("
-                    + unknown.detail() + ")";
+                    + Retries.lastAttempt(unknown) + ")";
         }
         if (failure instanceof LockServiceException refusal) {
             // The cell's advice names parameters of the HTTP API, for which lockctl has options.

@@ -1,0 +1,18 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.cli.shell.ExitStatus;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class UnknownOutcomeAdviceTest {
+    @Test
+    void namesNoKeyBecauseLockctlTakesNone() {
+        var unknown = new OutcomeUnknownException("repeat it with the same key", "k", 0, new IOException("reset"));
+        assertEquals(
+                "no answer in time, and the request may have been executed. Check before you repeat it (the last attempt: reset)",
+                ExitStatus.message(unknown));
+    }
+}
