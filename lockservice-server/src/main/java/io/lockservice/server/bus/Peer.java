@@ -291,6 +291,8 @@ final class Peer {
     private static String words(Throwable failure) {
         @Nullable String message = failure.getMessage();
         String first = message == null ? "" : message.lines().findFirst().orElse("");
+        // Netty appends the address to a missing message too.
+        first = first.replaceFirst("^null: ", "cannot connect to ");
         return first.isBlank() ? failure.getClass().getSimpleName() : SocketFailure.reason(first);
     }
 }

@@ -10,6 +10,8 @@ import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.LogLines;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
+import java.net.NoRouteToHostException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -191,6 +193,18 @@ class PeerTest {
                     "replica 1: peer 2 reachable again", lines.containing("").get(3));
             failFor(1);
             assertEquals(2, lines.containing("unreachable: connection refused").size());
+        }
+    }
+
+    @Test
+    void aFailureWithoutAMessageIsNotLoggedAsNull() {
+        try (LogLines lines = new LogLines(Peer.class.getName())) {
+            peer.heard(envelope(5, 1), 10);
+            sendTo(peer);
+            writes.remove(0).fail(new IOException("null: /192.0.2.2:7401", new NoRouteToHostException()));
+            assertEquals(
+                    List.of("replica 1: peer 2 unreachable: cannot connect to /192.0.2.2:7401: NoRouteToHostException"),
+                    lines.containing(""));
         }
     }
 
