@@ -136,7 +136,7 @@ final class CarelessClients {
             return first;
         }
         synchronized (this) {
-            return ask("POST", "/v1/txn", session, transaction);
+            return clients.get().ask("POST", "/v1/txn", session, body, key);
         }
     }
 

@@ -77,7 +77,11 @@ public final class RetryingClient {
 
     /** Asks until there is an answer other than 503. */
     public Answer ask(String method, String path, @Nullable String session, byte[] body) throws Exception {
-        String key = UUID.randomUUID().toString();
+        return ask(method, path, session, body, UUID.randomUUID().toString());
+    }
+
+    /** Asks until there is an answer, with this idempotency key. */
+    public Answer ask(String method, String path, @Nullable String session, byte[] body, String key) throws Exception {
         long endNanos = System.nanoTime() + GIVE_UP.toNanos();
         while (System.nanoTime() - endNanos < 0) {
             Answer answer = tryOnce(method, path, session, body, method.equals("GET") ? null : key);
