@@ -55,7 +55,7 @@ public record Operation(
      * @param attemptMs how long one replica has to answer, in addition to {@code waitMs}
      * @param waitMs how long the cell may wait before it answers
      * @param maxBackoffMs the longest pause between two attempts
-     * @param lane the connection pool to use: for ordinary calls, long polls or keep-alives
+     * @param lane the connection pool to use, such as that for ordinary calls, long polls or keep-alives
      * @param once whether the operation is not retried
      * @param firstSentNanos if this repeats an earlier write, when that was first sent, by {@link Loop#elapsedNanos}; else null
      */

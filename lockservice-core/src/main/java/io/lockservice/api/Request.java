@@ -234,8 +234,8 @@ public sealed interface Request {
      * @param create what to do if the node does not exist
      * @param note shown to others; may be empty
      * @param lockDelayMs how long nobody gets the lock if the session expires while it holds it (Burrows, section 2.4)
-     * @param reclaim the sequencer of a hold that ended when its session expired, or null. It lets the former holder reacquire the lock
-     *     without waiting for the lock-delay to end
+     * @param reclaim the sequencer of a hold that ended when its session expired, or null. It lets a session with the same client name
+     *     reacquire the lock without waiting for the lock-delay to end
      */
     record Acquire(
             Name name,

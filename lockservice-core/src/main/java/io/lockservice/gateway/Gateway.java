@@ -324,8 +324,8 @@ public final class Gateway {
     /**
      * Passes a leader's answer to the client, unless the call is already closed.
      *
-     * <p>If the leader or its term has changed since the answered attempt, a refusal that {@linkplain ProblemCode#isBeforeLog did not go
-     * through the log} is ignored, because the new leader may still execute the call.
+     * <p>If the call was last sent to another leader or term than {@code term}, a refusal that {@linkplain ProblemCode#isBeforeLog did not
+     * go through the log} is ignored, because that last attempt may still be executed.
      *
      * @param number the call's number in its {@link RequestId}
      * @param respond answers the client, given the client's call id

@@ -115,7 +115,7 @@ public record LockOptions(
 
     /**
      * Returns a copy that can reacquire a lock during its lock-delay, after this client lost it through an expired session.
-     * {@code sequencer} is that of the lost lock.
+     * {@code sequencer} is that of the lost lock. The client name and the mode must be the same as before.
      */
     public LockOptions reclaiming(String sequencer) {
         return new LockOptions(mode, waitTime, note, create, lockDelayMs, sequencer, actor);

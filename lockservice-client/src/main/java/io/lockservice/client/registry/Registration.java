@@ -305,7 +305,8 @@ public final class Registration {
 
     /**
      * Reconciles this registration with the entry that a query has read from the cell, or null if there was none. A deleted or changed
-     * entry is written again. {@code changeCountAtQuery} is the value of {@link #changeCount} when the query was sent.
+     * entry is written again, unless another session has taken it over. {@code changeCountAtQuery} is the value of {@link #changeCount}
+     * when the query was sent.
      */
     void compareWithCell(long changeCountAtQuery, @Nullable ServiceInstance entryInCell) {
         if (changeCountAtQuery != changeCount || (state != State.IDLE && state != State.TAKEN_OVER)) {
