@@ -13,15 +13,15 @@ import java.util.concurrent.CompletableFuture;
  * <p>A future completes on a daemon thread of the client, where its stages may block. If you complete the future yourself, with
  * {@code cancel} or {@code orTimeout} for example, the call is cancelled. If a result such as a {@link Hold} still arrives, the client
  * closes it. Cancelling a derived stage does not cancel the call, and neither does a {@code get} that times out. To limit the wait for a
- * lock, pass a duration to {@code requestLock}. Every failure, also of an invalid argument, comes through the future.
+ * lock, pass a duration to {@code requestLock}. All failures, including invalid arguments, are reported through the future.
  *
  * <p>The calls that wait for a lock are named differently from their blocking forms, so that code which ignores the future is not mistaken
  * for code that waits.
  */
 public interface AsyncLockService {
     /**
-     * Requests a lock without a time limit, like {@link LockService#lock}. A second request for a name waits for the first, also on the
-     * same thread.
+     * Requests a lock without a time limit, like {@link LockService#lock}. A second request for the same lock queues behind the first, even
+     * if the same thread makes both.
      */
     CompletableFuture<Hold> requestLock(String name, LockOption... options);
 

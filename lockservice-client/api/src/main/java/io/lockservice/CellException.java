@@ -14,7 +14,10 @@ public class CellException extends RuntimeException {
         this.code = code;
     }
 
-    /** Returns a problem code of the HTTP API, such as {@code permission-denied}, or one of the client, such as {@code closed}. */
+    /**
+     * Returns the error code. It comes either from the HTTP API, such as {@code permission-denied}, or from the client itself, such as
+     * {@code closed}.
+     */
     public final String code() {
         return code;
     }

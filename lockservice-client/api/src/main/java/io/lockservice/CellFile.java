@@ -21,7 +21,7 @@ public final class CellFile {
         return content.clone();
     }
 
-    /** Returns the content as a text in UTF-8. */
+    /** Returns the content as a string, decoded as UTF-8. */
     public String text() {
         return new String(content, UTF_8);
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * An atomic change of several files, made of at most 128 conditions and steps in total. If all conditions hold, the cell executes all steps
- * at once, in their order. If a step fails, it executes none. Nothing is sent before {@link #commit}. Each other method adds to this
- * object, and returns it. Not thread-safe.
+ * at once, in their order. If a step fails, none of the steps takes effect. Nothing is sent before {@link #commit}. The methods that add a
+ * condition or a step modify this transaction and return it. Not thread-safe.
  */
 public interface CellTransaction {
     /** Adds the condition that the file still has this {@linkplain CellFile#version version}. */
@@ -26,7 +26,7 @@ public interface CellTransaction {
     /** Creates a file or replaces its content. Its directory must exist. */
     CellTransaction write(String name, byte[] content);
 
-    /** Same as {@link #write(String, byte[])}, with a text in UTF-8. */
+    /** Same as {@link #write(String, byte[])}, but writes a string, encoded as UTF-8. */
     default CellTransaction write(String name, String text) {
         return write(name, text.getBytes(UTF_8));
     }

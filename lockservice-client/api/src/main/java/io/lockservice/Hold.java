@@ -5,10 +5,11 @@ import java.time.Duration;
 /**
  * An acquired lock, from its grant to its release. It belongs to no thread. Thread-safe.
  *
- * <p>The lock is lost if the client cannot renew its lease in time, or if an operator releases it. The client reports a missed renewal
- * before another program can get the lock, and a forced release only afterwards. A lock that is lost stays lost.
+ * <p>The lock is lost if the client cannot renew its lease in time, or if an operator releases it. If renewal fails, the client reports the
+ * loss before another program can get the lock. If an operator releases the lock, another program may get it before this client finds out.
+ * A lock that is lost stays lost.
  *
- * <p>Close a lost lock too: the next holder may otherwise wait for up to a second more.
+ * <p>Close the hold even if the lock was lost. Otherwise the next holder may have to wait up to a second longer, plus any lock-delay.
  *
  * <p>The process may be paused between {@link #isHeld} and a write, and lose the lock meanwhile. So send the {@link #token} with each
  * write.
@@ -18,8 +19,8 @@ public interface Hold extends AutoCloseable {
     String name();
 
     /**
-     * Returns the fencing token, which is larger than that of every earlier exclusive hold. What the lock protects should refuse tokens
-     * that are smaller than the largest it has seen.
+     * Returns the fencing token, which is larger than that of every earlier exclusive hold. The resource that the lock protects should
+     * refuse tokens that are smaller than the largest it has seen.
      */
     long token();
 
@@ -35,11 +36,12 @@ public interface Hold extends AutoCloseable {
      */
     boolean isHeld();
 
-    /** Returns how long {@link #isHeld} stays true without another reply of the cell. */
+    /** Returns how long {@link #isHeld} stays true if the lease is not renewed again. */
     Duration remaining();
 
     /**
-     * Sleeps until the lock is lost or closed, but at most this long. Use it for the pauses of your work.
+     * Sleeps until the lock is lost or closed, or until the timeout elapses. Use it instead of {@code Thread.sleep} while you hold the
+     * lock.
      *
      * @return true if the lock is lost or closed, and false after the timeout. Inside {@link LeaderWork#lead}, a loss also interrupts the
      *     thread, but this call then returns true instead of throwing
@@ -49,14 +51,17 @@ public interface Hold extends AutoCloseable {
     /** Blocks until the lock is lost or closed. */
     void waitLost() throws InterruptedException;
 
-    /** Runs {@code listener} on a thread of the client when the lock is lost, also if it was lost already. A release is no loss. */
+    /**
+     * Runs {@code listener} on one of the client's threads when the lock is lost, or at once if it is already lost. Releasing the lock with
+     * {@link #close} does not count as losing it.
+     */
     void onLost(Runnable listener);
 
     /**
      * Releases the lock, and waits up to 10 s for the cell to confirm. On an event loop, the release starts but this method does not wait.
      * An unconfirmed release is retried in the background. A second call does nothing.
      *
-     * @throws LockLostException if the lock was lost before this call, so that the work may have run without it
+     * @throws LockLostException if the lock was lost before this call, which means that some of your work may have run without the lock
      */
     @Override
     void close();

@@ -8,8 +8,8 @@ package io.lockservice;
 @FunctionalInterface
 public interface LeaderWork<E extends Exception> {
     /**
-     * Leads until this method ends, so it must not return while other threads still do the leader's work. It must end soon after the
-     * leadership is lost. The client closes {@code hold} afterwards.
+     * Does the leader's work. The leadership ends when this method returns or throws, so do not return while other threads are still
+     * working as the leader. If the leadership is lost, return promptly. The client closes {@code hold} afterwards.
      */
     void lead(Hold hold) throws E, InterruptedException;
 }

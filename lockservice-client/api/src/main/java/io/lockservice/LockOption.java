@@ -3,7 +3,7 @@ package io.lockservice;
 import io.lockservice.spi.Options;
 import java.time.Duration;
 
-/** An option of a lock or an election. The static methods make them. */
+/** An option for a lock or an election. Create options with the static factory methods. */
 public interface LockOption {
     /**
      * Shares the lock with other shared holders, such as readers. A later reader does not overtake a writer in the cell's queue. Not for elections.

@@ -49,11 +49,11 @@ public interface LockService extends AutoCloseable {
      * Waits until this program holds the lock. Use the result in a {@code try} statement.
      *
      * <p>Programs get the lock in the order of their arrival. The threads of one program queue among themselves, and enter the cell's queue
-     * one at a time. Once this client has reached the cell, the wait outlasts outages.
+     * one at a time. Once this client has reached the cell, the call keeps waiting through outages.
      *
      * @param name the name of a node, such as {@code /ls/local/app/nightly}. It need not exist
      * @throws CellException {@code deadlock} if this thread has taken the same lock, in any mode, and the hold is still open. Locks are not
-     *     reentrant. If another thread will close that hold, request the lock again with {@link #tryLock} or {@link #async()}
+     *     reentrant. To wait for another thread to close that hold, use {@link #tryLock} or {@link #async()}, which skip this check
      */
     Hold lock(String name, LockOption... options) throws InterruptedException;
 
@@ -66,24 +66,27 @@ public interface LockService extends AutoCloseable {
     Hold tryLock(String name, Duration wait, LockOption... options) throws InterruptedException;
 
     /**
-     * Runs {@code work} each time this program wins the election, and leads only while the work runs. So work that starts other threads
-     * must then call {@link Hold#waitLost()}. This call blocks for as long as the program is a candidate.
+     * Runs {@code work} each time this program wins the election. The leadership ends when the work returns, so work that delegates to
+     * other threads must block in {@link Hold#waitLost()} after starting them. This call blocks for as long as the program is a candidate.
      *
-     * <p>If the leadership is lost, the client interrupts the work, and only logs what the work then throws. Once the work has ended, the
-     * program is a candidate again. The candidacy ends if the work returns or throws while it still leads.
+     * <p>If the leadership is lost, the client interrupts the work, and logs any later exception from the work instead of rethrowing it.
+     * Once the work has ended, the program is a candidate again. The candidacy ends if the work returns or throws while it still leads.
      *
-     * <p>An interrupt of this call ends the candidacy too, and so does {@link #close}, after which this call returns. The client then
-     * interrupts the work. The next candidate leads when the work has ended, or else when the rest of the lease has passed.
+     * <p>Interrupting this call also ends the candidacy, as does {@link #close}, which makes this call return. In both cases the client
+     * interrupts the work. The next candidate takes over as soon as the work has ended or, if the work hangs, after the rest of the lease.
      *
      * <p>A candidate keeps trying while the cell is unreachable, even if this client has never reached it.
      *
      * @param name the name of the election's lock
-     * @throws E what the work has thrown while it led
+     * @throws E if the work throws it while this program is still the leader
      */
     <E extends Exception> void elect(String name, LeaderWork<E> work, LockOption... options)
             throws E, InterruptedException;
 
-    /** Asks for the leader of an election, or the first holder of a lock; empty if there is none. {@link #watch} does not report holders. */
+    /**
+     * Returns the leader of an election, or the first holder of a lock; empty if there is none. You cannot use {@link #watch} to follow the
+     * leader, because a watch reports only a file's content.
+     */
     Optional<Leader> leader(String name) throws InterruptedException;
 
     /** Returns the file's current content; empty if the file does not exist. */
@@ -97,14 +100,14 @@ public interface LockService extends AutoCloseable {
      */
     String write(String name, byte[] content, WriteOption... options) throws InterruptedException;
 
-    /** Same as {@link #write(String, byte[], WriteOption...)}, with a text in UTF-8. */
+    /** Same as {@link #write(String, byte[], WriteOption...)}, but writes a string, encoded as UTF-8. */
     default String write(String name, String text, WriteOption... options) throws InterruptedException {
         return write(name, text.getBytes(UTF_8), options);
     }
 
     /**
-     * Returns the sorted names of a directory's children, without the directory's name. A missing directory has none. With more than
-     * 1,000 children, a change during the call may be left out.
+     * Returns the sorted names of a directory's children, without the directory's name. A missing directory has none. More than 1,000
+     * children are read in several pages, so the result may miss a change made during the call.
      */
     List<String> list(String directory) throws InterruptedException;
 
@@ -122,8 +125,8 @@ public interface LockService extends AutoCloseable {
     /**
      * Calls {@code listener} with the file's current content, and again after each change. The value is empty while the file is missing.
      *
-     * <p>This method returns when the first call of the listener has ended. Calls come one at a time and in order. They may skip
-     * versions, but always reach the newest. The watch outlasts outages, and exceptions of the listener, which it logs.
+     * <p>This method returns when the first call of the listener has ended. Calls come one at a time and in order. They may skip versions,
+     * but always reach the newest. The watch survives outages. If the listener throws, the exception is logged and the watch continues.
      *
      * @throws CellException {@code not-a-file} if the name is that of a directory
      */
@@ -136,8 +139,9 @@ public interface LockService extends AutoCloseable {
      * <p>To change an instance, register it again, and then close the old {@link Registration}. A new registration with the same id and
      * principal replaces the old one at once, even if another program makes it.
      *
-     * <p>If the old registration is still open when the new one ends, its client registers the old instance again. If this call fails, the
-     * client removes whatever the cell has stored for it, and an old registration that is still open comes back within 10 s.
+     * <p>A replaced registration that you leave open can come back: when its replacement ends, its client registers the old instance again.
+     * If this call fails, the client removes anything that the call has stored in the cell, and an old registration that is still open is
+     * restored within 10 s.
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
@@ -145,8 +149,8 @@ public interface LockService extends AutoCloseable {
     List<Endpoint> resolve(String service, String... tags) throws InterruptedException;
 
     /**
-     * Calls {@code listener} with what {@link #resolve} returns, now and after each change. The calls come as for {@link #watch}. In an
-     * outage there is no call, so the program keeps its last list.
+     * Calls {@code listener} with what {@link #resolve} returns, now and after each change. The delivery guarantees of {@link #watch}
+     * apply. The listener is not called during an outage, so the program keeps its last list.
      */
     Subscription follow(String service, Listener<List<Endpoint>> listener, String... tags) throws InterruptedException;
 
@@ -169,10 +173,10 @@ public interface LockService extends AutoCloseable {
      * registrations and watches. Later calls fail with the code {@code closed}.
      *
      * <p>The client waits up to its timeout for the program to close each {@link Hold}, and renews the lease meanwhile. It waits only a
-     * second if the hold came from {@link #async()}, or if the thread that took it has ended. If a hold is still open then, nothing is
-     * released, and the lease runs out. The client does not wait for holds that the calling thread took.
+     * second if the hold came from {@link #async()}, or if the thread that took it has ended. If a hold is still open after the wait, the
+     * client releases nothing and lets the lease expire. The client does not wait for holds that the calling thread took.
      *
-     * <p>This call blocks for up to 10 s. If it is made on an event loop, in a listener or in a leader's work, it starts the closing and
+     * <p>This call blocks for up to 10 s. If it is made on an event loop, in a listener or in a leader's work, it starts the shutdown and
      * returns at once.
      */
     @Override
@@ -188,8 +192,8 @@ public interface LockService extends AutoCloseable {
         private Builder() {}
 
         /**
-         * The addresses of replicas, such as {@code http://host:7301}. One text may have several, with commas between them. Without any,
-         * the client takes {@code LOCKSERVICE_CELL}, or else ports 7301 to 7303 on this machine.
+         * The addresses of replicas, such as {@code http://host:7301}. Each string may be a comma-separated list. If no address is given,
+         * the client uses {@code LOCKSERVICE_CELL}, or else ports 7301 to 7303 on this machine.
          */
         public Builder urls(String... urls) {
             if (urls.length == 0) {
@@ -275,7 +279,7 @@ public interface LockService extends AutoCloseable {
         /**
          * Creates the client. It sends nothing before its first call, so this also works while the cell is down.
          *
-         * @throws IllegalArgumentException if a setting or a variable is invalid, or names a file that cannot be used
+         * @throws IllegalArgumentException if a setting or an environment variable is invalid, or names a file that cannot be used
          */
         public LockService connect() {
             return Providers.find().connect(Map.copyOf(settings));

@@ -2,7 +2,7 @@ package io.lockservice;
 
 import io.lockservice.spi.Options;
 
-/** An option of a write or a deletion. The static methods make them. */
+/** An option for a write or a deletion. Create options with the static factory methods. */
 public interface WriteOption {
     /** Writes or deletes only if the file still has this {@linkplain CellFile#version version}: compare and swap. */
     static WriteOption ifVersion(String version) {
@@ -29,8 +29,9 @@ public interface WriteOption {
 
     /**
      * Creates a file that the cell deletes when this client is closed, or its lease ends. The file must not exist yet, so leave this option
-     * out of later writes. The client neither reports the deletion nor creates the file again: to stay visible,
-     * {@linkplain LockService#register register} an instance instead. Not for a deletion.
+     * out of later writes. If the lease expires, the client neither tells you that the file is gone nor recreates it. For an entry that is
+     * restored automatically, {@linkplain LockService#register register} a service instance instead. This option is not valid for
+     * {@link LockService#delete}.
      */
     static WriteOption ephemeral() {
         return new Options.Ephemeral();

@@ -56,8 +56,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Options for the cell with replicas at these URLs, such as {@code http://host:port}. Some of the replicas are enough. They
-     * are tried in this order.
+     * Options for the cell with replicas at these URLs, such as {@code http://host:port}. You need not list every replica. The URLs are
+     * tried in the given order.
      */
     public static ClientOptions of(String... urls) {
         return new ClientOptions(
@@ -68,8 +68,8 @@ public final class ClientOptions {
      * Uses only the cell with this id, which {@code lockctl status} shows. A cell that is restored from a backup has a new id, so calls
      * then fail with {@code wrong-cell-id}. Replicas before version 9 do not check the id.
      *
-     * <p>Null or an empty text sets no id, which is the default. The client then stays with the first cell that serves it, and switches
-     * only if none of its addresses answers for that cell any more.
+     * <p>By default, or if the value is null or empty, no id is set. The client then stays with the first cell that serves it, and switches
+     * to another only when the first no longer answers at any address that the client knows.
      *
      * @throws IllegalArgumentException if the id is not 16 hexadecimal digits
      */
@@ -110,13 +110,13 @@ public final class ClientOptions {
     }
 
     /**
-     * Same as {@link #bearerToken}, for tokens that expire: {@code source} is asked before each call. It must not block,
-     * because it runs on the client's own thread. It should return the same token as long as that is valid, because each new
-     * one needs a new {@link #channel(boolean) channel}. If it throws, the former token is used.
+     * Same as {@link #bearerToken}, for tokens that expire: the client gets the token from {@code source} before each call. The source runs
+     * on the client's own thread, and must not block. It should keep returning the same token while that token is valid, because each new
+     * token needs a new WebSocket {@link #channel(boolean) channel}. If the source throws, the client uses the previous token.
      *
-     * <p>If a token from here or from a file expires, a call waits for the next one until its deadline, and then fails with
-     * {@code unauthenticated}. Keep-alives, watches and unlimited waits keep trying. A request that waits for a lock loses its place in the
-     * queue if the new token arrives more than a second late.
+     * <p>If a token from {@code source} or from {@link #bearerTokenFile} expires, a call waits for a new token. If none arrives by the
+     * call's deadline, the call fails with {@code unauthenticated}. Keep-alives, watches and unlimited waits keep trying. A request that
+     * waits for a lock loses its place in the queue if the new token arrives more than a second late.
      */
     public ClientOptions bearerTokenFrom(Supplier<@Nullable String> source) {
         token = BearerToken.from(source);
@@ -158,9 +158,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Whether the certificate of a replica must be valid for the host in its address; default true. Without this, the
-     * owner of any certificate from the same CA can impersonate a replica. It is better to give the replicas certificates with
-     * all their names.
+     * Whether the certificate of a replica must be valid for the host in its address; default true. If false, anyone with a certificate
+     * from the same CA can impersonate a replica. Rather than turning the check off, give each replica a certificate that lists all its
+     * host names.
      */
     public ClientOptions verifyHostName(boolean value) {
         tls = tls.withVerifyHostName(value);
@@ -168,7 +168,8 @@ public final class ClientOptions {
     }
 
     /**
-     * The deadline of an operation over all attempts, in milliseconds; default 10,000. Time to wait for a lock is added to it.
+     * The timeout for a whole operation, including retries, in milliseconds; default 10,000. For a lock request, it is extended by the time
+     * that the request may wait for the lock.
      */
     public ClientOptions operationTimeoutMs(long value) {
         operationTimeoutMs = requirePositive(value, "operationTimeoutMs");
@@ -176,10 +177,11 @@ public final class ClientOptions {
     }
 
     /**
-     * How long the client waits for one replica before it also asks another, in milliseconds; default 3,000. A late answer of the first
-     * replica still counts. The time to wait for a lock and to send a large body is added.
+     * How long the client waits for one replica before it also asks another, in milliseconds; default 3,000. A late reply from the first
+     * replica is still accepted. The timeout is extended by the time allowed for waiting for a lock and for sending a large body.
      *
-     * <p>If a replica has stopped answering all calls, the client asks another sooner: after 300 ms, or twice the recent response time.
+     * <p>If a replica has stopped answering all calls, the client asks another sooner: after 300 ms or twice the recent response time,
+     * whichever is longer.
      */
     public ClientOptions attemptTimeoutMs(long value) {
         attemptTimeoutMs = requirePositive(value, "attemptTimeoutMs");
@@ -193,9 +195,9 @@ public final class ClientOptions {
     }
 
     /**
-     * How long a call waits for a connection to a replica before it gives that attempt up, in milliseconds. For a channel the default is
-     * 1,000 ms, after which the channel keeps connecting in the background. For an HTTP connection it is half of the
-     * {@link #operationTimeoutMs}.
+     * How long a call waits for a connection to a replica before it abandons the attempt, in milliseconds. For a WebSocket
+     * {@link #channel(boolean) channel}, the default is 1,000 ms, and the channel keeps connecting in the background after the timeout. For
+     * an HTTP connection, the default is half of {@link #operationTimeoutMs}, but at least 1,000 ms.
      */
     public ClientOptions connectTimeoutMs(int value) {
         connectTimeoutMs = (int) requirePositive(value, "connectTimeoutMs");
@@ -216,8 +218,8 @@ public final class ClientOptions {
      * Maximum number of concurrent waiting calls (long polls, for example for locks) to one replica; default 1,024. Keep-alives do not
      * count towards it: without a {@link #channel(boolean) channel}, they have a separate limit of the same size.
      *
-     * <p>Beyond the limit, a request still gets a free lock at once, but entering a lock's queue can take 20 s. A channel carries at
-     * most 896 waiting calls, whatever this limit is.
+     * <p>When the limit is reached, a request for a free lock still succeeds at once. A request for a held lock cannot join the lock's
+     * queue until another long poll ends, which can take 20 s. A channel carries at most 896 waiting calls, whatever this limit is.
      */
     public ClientOptions maxWaitingCalls(int value) {
         maxWaitingCalls = checkedConnectionLimit(value, "maxWaitingCalls");
@@ -225,9 +227,9 @@ public final class ClientOptions {
     }
 
     /**
-     * By how many percent the clock rates of client and cell may differ, like the cell's {@code clock.driftPercent}: 0 to 50,
-     * default 16, which is enough if chrony corrects the clocks with its default settings. The client treats leases as shorter
-     * by this percentage.
+     * The maximum difference between the clock rates of the client and the cell, in percent: 0 to 50, default 16. It corresponds to the
+     * cell's {@code clock.driftPercent}. The default is enough for clocks that are synchronized by chrony with its default settings. The
+     * client treats leases as shorter by this percentage.
      */
     public ClientOptions driftPercent(int value) {
         if (value < 0 || value > 50) {
@@ -241,8 +243,8 @@ public final class ClientOptions {
      * Whether the client learns the cell's members and its leader; default true. Calls then go directly to the leader, which saves a
      * hop, and the client follows the cell when its replicas are replaced. If false, it uses only the addresses given to {@link #of}.
      *
-     * <p>A client with an {@code https} address never uses an {@code http} address that was not configured. In that case, return the
-     * replica's {@code https} address from the {@link #addressTranslator}.
+     * <p>If any configured address is {@code https}, the client ignores the {@code http} addresses that the cell reports, unless they are
+     * configured too. To reach such a replica, map its address to an {@code https} address with {@link #addressTranslator}.
      */
     public ClientOptions followLeader(boolean value) {
         followLeader = value;
@@ -279,8 +281,8 @@ public final class ClientOptions {
     }
 
     /**
-     * The name of this machine, which sessions and their locks show to others; default: the name that the system has. An empty text sends none.
-     * The client sends the first 64 characters, with a question mark for each that is not visible ASCII.
+     * The host name that others see on this client's sessions and locks; default: the operating system's host name. Pass an empty string to
+     * send no name. The name is truncated to 64 characters, and any character other than visible ASCII becomes a question mark.
      */
     public ClientOptions host(String value) {
         host = MachineName.asHeader(value);

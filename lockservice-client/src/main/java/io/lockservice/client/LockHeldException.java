@@ -18,7 +18,7 @@ public final class LockHeldException extends LockServiceException {
         this.waiters = waiters;
     }
 
-    /** The holders when the cell answered. Empty if the cell was not asked, or did not answer in time. */
+    /** Returns the lock's holders at the time of the cell's reply. Empty if the cell was not asked, or did not answer in time. */
     public List<Reply.Holder> holders() {
         return holders;
     }

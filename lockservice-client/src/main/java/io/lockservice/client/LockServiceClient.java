@@ -60,9 +60,11 @@ import org.jspecify.annotations.Nullable;
  * {@link LockServiceException#outcomeUnknown()} tells whether it may have been executed.
  *
  * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe, such as an election, is being
- * closed, the locks stay until the leases end. The client's threads, and those that its callbacks start, are daemon threads. Before it
- * exits, the JVM still waits up to 10 s for each {@code close()} that continues in the background, and for a leader's {@code revoked}
- * callback. If such calls follow each other without a gap, the JVM keeps running until you close the client.
+ * closed, the locks stay held until their leases expire.
+ *
+ * <p>The client's threads, and those that its callbacks start, are daemon threads. Even so, the client delays the JVM's exit by up to 10 s
+ * for each {@code close()} that is finishing in the background, and for each call of a leader's {@code revoked} callback. An unbroken
+ * series of these calls therefore keeps the JVM running until you close the client.
  */
 public final class LockServiceClient implements AutoCloseable {
     /** How often an idle client wakes up to check its leases, which may have run out while the machine was suspended. */
@@ -117,10 +119,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.host = options.host();
     }
 
-    /**
-     * Creates a client for the cell with replicas at these URLs, such as {@code http://host:port}. Some of the replicas are
-     * enough.
-     */
+    /** Creates a client for the cell with replicas at these URLs, such as {@code http://host:port}. You need not list every replica. */
     public static LockServiceClient connect(String... urls) {
         return connect(ClientOptions.of(urls));
     }
@@ -261,12 +260,15 @@ public final class LockServiceClient implements AutoCloseable {
         return failover.nextKey();
     }
 
-    /** The id of this client's cell. Without {@link ClientOptions#cellId}, it is empty until a cell with an id has served a call. */
+    /**
+     * Returns the id of this client's cell. Unless set with {@link ClientOptions#cellId}, the id is empty until the client learns it from a
+     * reply. It stays empty if the cell has no id.
+     */
     public String cellId() {
         return failover.cellId();
     }
 
-    /** The event loop on which this client works; for recipes. */
+    /** Returns this client's event loop. It is meant for recipes: features built on top of the client, such as elections. */
     public Loop loop() {
         return loop;
     }
@@ -291,8 +293,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Returns the ids of the replicas' data directories (incarnations) that this client has seen, also those of former replicas. Callers
-     * use them to detect that the cell was replaced. Thread-safe.
+     * Returns the ids of the replicas' data directories (incarnations) that this client has seen, including those of former replicas.
+     * Callers use them to detect that the cell was replaced. Thread-safe.
      *
      * @hidden
      */
@@ -311,8 +313,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Returns the record of the sequencers whose fenced calls the cell has refused. {@code HeldLock.close} consults it: that method throws
-     * only for a loss that the program has not noticed, and a refused call counts as noticing.
+     * Returns the sequencers that the cell has refused in fenced calls. A refusal already tells the program that its lock is lost, so
+     * {@code HeldLock.close} checks this record to avoid throwing for the same loss again.
      *
      * @hidden
      */
@@ -358,9 +360,10 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Closes this client: first stops elections and other recipes, then closes all sessions, which releases their locks at
-     * once, and then the connections. Every future of this client that is still open then fails. A leader, or another thread that holds
-     * a {@code ThreadLock}, is told and gets time to stop. If it does not, its session is left to expire.
+     * Closes this client: first stops elections and other recipes, then closes all sessions, which releases their locks at once, and then
+     * the connections. Any of this client's futures that are still pending then fail. Election leaders, and other threads that hold a
+     * {@code ThreadLock}, are notified and given time to stop. If one of them does not stop in time, its session is left to expire instead
+     * of being closed.
      *
      * @return completes when everything is closed
      */
@@ -468,8 +471,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Waits up to 10 s for {@code end}, the future of a recipe's shutdown. An interrupt during the call ends the wait, but an earlier one
-     * does not.
+     * Waits up to 10 s for {@code end}, the future of a recipe's shutdown. An interrupt during the call ends the wait, but an interrupt
+     * flag that was already set does not.
      *
      * <p>On a Vert.x thread or in a callback from this client, this method returns at once, because a wait could block the shutdown itself.
      *

@@ -12,7 +12,7 @@ public final class Options {
     /** Requests a shared lock instead of an exclusive one. */
     public record Shared() implements LockOption {}
 
-    /** Attaches a text to a held lock, for other programs to see. */
+    /** Attaches a note to a held lock, for other programs to see. */
     public record Note(String text) implements LockOption {}
 
     public record LockDelay(Duration delay) implements LockOption {}

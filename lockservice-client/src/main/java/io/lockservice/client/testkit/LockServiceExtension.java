@@ -34,8 +34,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 public final class LockServiceExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
     /**
-     * This extension normally leaves an annotated parameter to other extensions. These annotations are exempt from that rule. They are
-     * matched by simple name, because many libraries have their own.
+     * The annotations that do not stop this extension from providing a parameter. It normally leaves annotated parameters to other
+     * extensions. Annotations are matched by simple name, because many libraries define their own versions.
      */
     private static final Set<String> IGNORED_ANNOTATIONS =
             Set.of("Deprecated", "NonNull", "Nonnull", "NotNull", "Nullable");

@@ -31,8 +31,8 @@ public @interface LockServiceTest {
     boolean secured() default false;
 
     /**
-     * Whether every test gets a cell of its own. Otherwise all tests of the class share one with its files and locks, and its
-     * faults are repaired after every test.
+     * Whether every test gets a cell of its own. If false, all tests of the class share one cell, including its files and locks. Any faults
+     * that a test has injected are repaired after that test.
      *
      * <p>With a cell per test, {@code BeforeAll} and {@code AfterAll} methods get a separate cell. A constructor gets the same cell as the
      * test method only with JUnit 5.12 or later and the {@code PER_METHOD} lifecycle.

@@ -21,20 +21,21 @@ import org.jspecify.annotations.Nullable;
  * A lock of the cell as a {@link Lock} of the JDK. It is reentrant, and only one thread in all programs holds it at a time.
  * Locking it again does not involve the cell.
  *
- * <p>While the session is in jeopardy, it is unknown whether the lock is held. A reentrant call then waits until that is known, up to its
- * timeout; {@link #tryLock()} returns false at once. If such a call gives up, the thread must still {@link #unlock()} its earlier hold.
+ * <p>While the session is in jeopardy (its lease has run out without a reply from the cell), the client cannot tell whether the lock is
+ * still held. A reentrant call then waits, up to its timeout, for the session to recover or expire; {@link #tryLock()} returns false at
+ * once. If such a call gives up, the thread must still {@link #unlock()} its earlier hold.
  *
  * <p>If the lock was lost, the next call by the thread that held it resets the hold count to zero and reports the loss: {@link #tryLock()}
- * returns false, {@link #lock()} and {@link #unlock()} throw {@link LostLockException}. Other threads need not wait for that, and may
+ * returns false, {@link #lock()} and {@link #unlock()} throw {@link LostLockException}. Other threads need not wait for that call, and may
  * already have the lock.
  *
- * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held. If the cell does not answer,
- * {@link #lock()} and {@link #lockInterruptibly()} throw one after the client's operation timeout. {@code tryLock} returns false instead,
- * after its timeout, or after 3 s if it has no positive timeout.
+ * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held.
  *
- * <p>While the cell does not answer, a thread that is already in the lock's wait queue keeps waiting in {@code lock()}, and {@code tryLock}
- * with a timeout waits at least 100 ms. If a thread dies without unlocking, its lock stays held until the session ends or an operator
- * releases it.
+ * <p>If the cell does not answer, {@link #lock()} and {@link #lockInterruptibly()} throw a {@code LockServiceException} after the client's
+ * operation timeout, unless the thread is already in the lock's wait queue, where it keeps waiting. {@code tryLock} returns false instead
+ * of throwing: after its timeout (at least 100 ms), or after 3 s if it has no positive timeout.
+ *
+ * <p>If a thread dies without unlocking, its lock stays held until the session ends or an operator releases it.
  */
 public final class ThreadLock implements Lock {
     private static final System.Logger LOG = PlainLog.of(ThreadLock.class);
@@ -68,8 +69,9 @@ public final class ThreadLock implements Lock {
     /**
      * Whether the calling thread has locked this lock, and has neither unlocked nor lost it. Sends nothing.
      *
-     * <p>The result stays true while the session is in jeopardy, because the thread still has to unlock. {@link #token()} tells whether the
-     * lock is certainly held. Once this method has returned false for a lost lock, the thread need not unlock, and can lock again.
+     * <p>The result stays true while the session is in jeopardy (its lease has run out, but it may yet recover), because the thread still
+     * has to unlock. {@link #token()} tells whether the lock is certainly held. Once this method has returned false for a lost lock, the
+     * thread need not unlock, and can lock again.
      */
     public boolean isHeldByCurrentThread() {
         Hold hold = locks.holds().get(locks, name);
@@ -148,12 +150,13 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Decrements the hold count. The outermost call releases the lock, and waits up to 3 s for the cell to confirm. If the cell does not
-     * answer, that is no error: the release is retried, and the lock is free when the lease ends at the latest.
+     * Decrements the hold count. The outermost call releases the lock, and waits up to 3 s for the cell to confirm. This method returns
+     * normally even without a confirmation: the client retries the release, and the lock becomes free no later than the end of the lease.
      *
-     * <p>If this method throws in a {@code finally} block, its exception replaces that of the work: see {@link #held}.
+     * <p>If this method throws in a {@code finally} block, its exception hides any exception from the {@code try} block. Use {@link #held}
+     * to avoid that.
      *
-     * @throws LostLockException if the lock was lost, or if it is unknown whether it was
+     * @throws LostLockException if the lock was lost, or may have been lost
      */
     @Override
     public void unlock() {
@@ -165,7 +168,7 @@ public final class ThreadLock implements Lock {
         boolean isHeld = hold.lock.isHeld();
         endHold(hold);
         if (!isHeld) {
-            // In jeopardy the session may still hold the lock, so release it: no thread will unlock it later.
+            // Release the lock anyway. If the session recovers, it would otherwise keep a lock that no thread will ever unlock.
             hold.lock.giveUp();
             throw new LostLockException(name);
         }
@@ -182,8 +185,9 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Runs {@code action} on the client's loop when the current hold is lost, or at once if it is already lost. An unlock while the session
-     * is in jeopardy also counts as a loss. Does nothing if no thread of this program holds the lock.
+     * Runs {@code action} on the client's event loop when the current hold is lost, or at once if it is already lost. Unlocking while the
+     * session is in jeopardy (its lease has run out, but it may yet recover) also counts as a loss. Does nothing if no thread of this
+     * program holds the lock.
      */
     public void onLost(Runnable action) {
         HeldLock current = findHeldLock();
@@ -212,8 +216,8 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Returns the {@link HeldLock} of the calling thread, even if it is lost. Otherwise returns that of another thread of this program, or
-     * null.
+     * Returns the calling thread's {@link HeldLock}, even if it is lost. If the calling thread has none, returns the one that another
+     * thread of this program holds, or null.
      */
     private @Nullable HeldLock findHeldLock() {
         Hold ownHold = locks.holds().get(locks, name);
@@ -258,7 +262,8 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Whether the lock is still held. In jeopardy this waits until that is known, but no longer than the caller would wait for the lock.
+     * Whether the lock is still held. If the lease has run out, this method waits for the session to recover or expire, but no longer than
+     * the caller would wait for the lock.
      */
     private boolean confirmStillHeld(HeldLock lock, WaitLimits limits, boolean interruptibly)
             throws InterruptedException {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The locks that the threads of one program hold in a cell. Use one object per program: two of them compete for locks like two
  * programs.
  *
- * <p>All locks are held with one session. If this object has its own session, it opens it for the first lock, keeps it alive
- * while a lock is held, closes it some seconds after the last lock was unlocked, and replaces it after it has expired. The
- * locks of an expired session are lost, and throw a {@link LostLockException}. Thread-safe, but not for use on event loops.
+ * <p>All locks share one session. Unless you pass a session in, this object manages its own: the session is opened for the first lock, kept
+ * alive while any lock is held, closed a few seconds after the last unlock, and replaced if it expires. When a session expires, its locks
+ * are lost, and their holders get a {@link LostLockException}. Thread-safe, but not for use on event loops.
  */
 public final class ThreadLocks implements AutoCloseable {
     private final LockServiceClient client;
@@ -78,7 +78,7 @@ public final class ThreadLocks implements AutoCloseable {
      * operation timeout. Then the session is closed, which releases its locks and makes waiting threads fail. If a thread does not unlock
      * in time, the session is left to expire instead.
      *
-     * <p>This method waits up to 10 s for all that. On an event loop, the closing starts but this method does not wait.
+     * <p>This method waits up to 10 s for the shutdown to complete. On an event loop, it starts the shutdown and returns at once.
      */
     @Override
     public void close() {

@@ -39,7 +39,7 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
         return status < FIRST_ERROR_STATUS;
     }
 
-    /** A header's value as a whole number; {@code otherwise} if it is missing or no number. */
+    /** Returns a header's value as an integer, or {@code otherwise} if the header is missing or is not an integer. */
     public long number(String header, long otherwise) {
         String text = headers.get(header);
         try {

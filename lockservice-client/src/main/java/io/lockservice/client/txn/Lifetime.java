@@ -6,7 +6,10 @@ public enum Lifetime {
     PERMANENT("permanent"),
     /** The cell deletes the file when the session that commits the transaction has ended: the file is ephemeral. */
     SESSION("session"),
-    /** The cell deletes the file a while after its last child was deleted. */
+    /**
+     * The cell deletes the file some time after its last child is deleted, like a container znode in ZooKeeper. Files from
+     * {@link Step#create} can have children, unless they are ephemeral.
+     */
     UNTIL_EMPTY("until-empty");
 
     final String label;

@@ -115,16 +115,16 @@ public final class Step<T> {
     }
 
     /**
-     * Fails with {@code generation-mismatch} unless the node's {@linkplain Stat#ledger ledger} counts exactly this many writes of the
-     * content.
+     * Fails with {@code generation-mismatch} unless the node's content has been written exactly this many times. The count comes from the
+     * node's {@linkplain Stat#ledger ledger}, which holds its ZooKeeper-style version counters.
      */
     public static Step<Void> expectContentWrites(String name, long writes) {
         return stepWithoutResult(operationJson("expect", name).put("contentWrites", writes));
     }
 
     /**
-     * Fails with {@code generation-mismatch} unless the node's {@linkplain Stat#ledger ledger} counts exactly this many writes that changed
-     * only attributes.
+     * Fails with {@code generation-mismatch} unless the node has had exactly this many writes that changed only attributes. The count comes
+     * from the node's {@linkplain Stat#ledger ledger}, which holds its ZooKeeper-style version counters.
      */
     public static Step<Void> expectAttributeWrites(String name, long writes) {
         return stepWithoutResult(operationJson("expect", name).put("attributeWrites", writes));
@@ -151,7 +151,7 @@ public final class Step<T> {
     }
 
     /**
-     * Releases the session's lock of {@code name} directly in the cell, whichever request has acquired it. Only for the client's own
+     * Releases the session's lock on {@code name} directly in the cell, no matter which request acquired it. Only for the client's own
      * recipes.
      *
      * @hidden
@@ -161,8 +161,8 @@ public final class Step<T> {
     }
 
     /**
-     * Creates a step that needs work in the client, such as acquiring a lock. A transaction with such a step is committed through
-     * {@code committer}.
+     * Creates a step that the client must process itself instead of just sending it to the cell, such as one that acquires a lock. A
+     * transaction with such a step is committed through {@code committer}.
      *
      * @hidden
      */

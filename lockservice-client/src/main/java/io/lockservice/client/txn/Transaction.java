@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An atomic if-then-else, as in etcd: conditions, called guards, and two lists of steps. The cell executes one of the lists, in a single
- * revision: {@link #then} if all guards hold, and else {@link #otherwise}. If a step fails, no step is executed, and the commit fails with
- * the problem of that step.
+ * revision: {@link #then} if all guards hold, or {@link #otherwise} if any guard fails. If a step fails, none of the steps takes effect,
+ * and the commit fails with that step's error.
  *
  * <pre>{@code
  * Step<Contents> current = Step.read(name);
@@ -75,7 +75,7 @@ public final class Transaction {
         return when().then(steps);
     }
 
-    /** Adds steps for the case that all guards hold. */
+    /** Adds steps to execute if all guards hold. */
     public Transaction then(Step<?>... steps) {
         return then(List.of(steps));
     }
@@ -85,7 +85,7 @@ public final class Transaction {
         return new Transaction(guards, concatSteps(then, steps), otherwise, earlierCommitFailure);
     }
 
-    /** Adds steps for the case that a guard does not hold. */
+    /** Adds steps to execute if any guard does not hold. */
     public Transaction otherwise(Step<?>... steps) {
         return otherwise(List.of(steps));
     }
@@ -114,7 +114,7 @@ public final class Transaction {
      * Executes the transaction without a session. Locks, ephemeral files and {@linkplain Guard#turn(long, long) turn guards} then fail with
      * {@code session-required}.
      *
-     * @return the result, also if a guard did not hold. Fails as {@link LockServiceClient#execute} does
+     * @return the result, even if a guard did not hold. Fails as {@link LockServiceClient#execute} does
      */
     public Pending<TransactionResult> commit(LockServiceClient client) {
         return findCommitter().isEmpty()
@@ -124,9 +124,9 @@ public final class Transaction {
     }
 
     /**
-     * Executes the transaction in a session. Later reads of that session see its writes, also with a cache.
+     * Executes the transaction in a session. Later reads in that session see the transaction's writes, even if the session uses a cache.
      *
-     * @return the result, also if a guard did not hold. Fails as {@link Session#execute} does
+     * @return the result, even if a guard did not hold. Fails as {@link Session#execute} does
      */
     public Pending<TransactionResult> commit(Session session) {
         return findCommitter()
@@ -136,9 +136,8 @@ public final class Transaction {
     }
 
     /**
-     * Records the sequencers in the guards as refused, if a guard has failed. {@code HeldLock.close} throws only for a lost lock that the
-     * program has not noticed, and a failed {@link Guard#held} counts as noticing. All sequencers are recorded, because the cell does not
-     * say which guard has failed.
+     * If a guard has failed, records the sequencers of all {@link Guard#held} guards as refused, since the cell does not say which guard it
+     * was. A failed guard already tells the program that its lock may be lost, so {@code HeldLock.close} need not throw for that loss.
      */
     private TransactionResult recordRefusedSequencers(TransactionResult result, LockServiceClient client) {
         if (!result.succeeded()) {
@@ -170,7 +169,7 @@ public final class Transaction {
     }
 
     /**
-     * Returns the steps of {@code then} if {@code guardsHold} is true, and else those of {@code otherwise}.
+     * Returns the {@code then} steps if {@code guardsHold} is true, or the {@code otherwise} steps if it is false.
      *
      * @hidden
      */

@@ -36,7 +36,7 @@ public final class TransactionResult {
         return new TransactionResult(reply.value().succeeded(), reply.revision(), reply.epoch(), results);
     }
 
-    /** Whether all guards held. If so, the cell has executed the steps of {@code then}, and else those of {@code otherwise}. */
+    /** Whether all guards held. If true, the cell executed the {@code then} steps; if false, the {@code otherwise} steps. */
     public boolean succeeded() {
         return succeeded;
     }

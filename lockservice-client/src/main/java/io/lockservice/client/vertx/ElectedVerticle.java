@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A verticle that runs on only one instance of an application at a time, with or without clustered Vert.x. It runs on the instance that
- * leads the election for a node (Burrows, section 2.1).
+ * leads the election for a node (see section 2.1 of Burrows's Chubby paper).
  *
- * <p>The verticle is deployed when this instance is elected and undeployed when the leadership ends. That happens before the lock is
+ * <p>The verticle is deployed when this instance is elected and undeployed when the leadership ends. It is undeployed before the lock is
  * released, so the next instance deploys its verticle only after this one has stopped. If the lease is not renewed, the undeployment begins
  * one {@linkplain ElectionOptions#stopMarginMs stop margin} before the lease ends. A paused program may still stop too late, so send the
  * leadership's fencing token with everything the verticle writes. If a deployment fails, this instance gives up the leadership and tries
@@ -63,10 +63,10 @@ public final class ElectedVerticle {
      * Makes this instance a candidate for running the verticle.
      *
      * @param name the node of the election, the same on all instances, such as {@code /ls/local/orders/dispatcher}
-     * @param verticle creates the verticle, or one for each of {@code deployment}'s instances; called on an event loop for
-     *     every leadership
+     * @param verticle creates the verticle. It is called on an event loop whenever this candidate is elected, once for each copy of the
+     *     verticle that {@code deployment} asks for
      * @param deployment how to deploy the verticle; {@link #TOKEN} and {@link #SEQUENCER} are added to its configuration
-     * @param options the session's lease determines how soon another instance takes over from a dead one
+     * @param options the options of the election. The session's lease determines how soon another instance takes over from a dead one
      * @return completes when this instance is a candidate, elected or not; fails if {@code vertx} is closed
      */
     public static Future<ElectedVerticle> deploy(
@@ -95,7 +95,7 @@ public final class ElectedVerticle {
         return election.leadership();
     }
 
-    /** Asks the cell for the current leader, on any instance. Empty if there is none. */
+    /** Asks the cell for the current leader, which may be this instance or another. The result is empty if there is no leader. */
     public Future<Optional<Leader>> currentLeader() {
         return election.currentLeader();
     }
@@ -144,7 +144,7 @@ public final class ElectedVerticle {
         return ended.future();
     }
 
-    /** A verticle without work of its own that ends the candidacy when its Vert.x is closed. */
+    /** A helper verticle that ends the candidacy when its Vert.x is closed. It runs no application code. */
     private static final class CloseHookVerticle implements Deployable {
         private final Function<Context, ElectedVerticle> startCandidacy;
         private volatile @Nullable ElectedVerticle electedVerticle;

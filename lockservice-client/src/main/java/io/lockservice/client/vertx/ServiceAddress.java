@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServiceAddress(String service, @Nullable String tag, List<String> moreTags) implements SocketAddress {
     /**
-     * Whether {@link #host} must return the service's name, which is so from Vert.x 5.1 on. Vert.x 5.0 fills in the {@code Host} header
+     * Whether {@link #host} must return the service's name, as Vert.x 5.1 and later require. Vert.x 5.0 fills in the {@code Host} header
      * itself if the address has no host. The class {@code HttpClientConfig} exists only since 5.1, so its presence reveals the version.
      */
     private static final boolean VERTX_NEEDS_HOST_NAME =

@@ -18,13 +18,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the HTTP client of Vert.x call services by name. Only the first call for a name queries the cell. Later calls use the
- * instances known at that time, even while the cell is unreachable. Thread-safe.
+ * Lets the HTTP client of Vert.x call services by name. Only the first call for a name queries the cell. Later calls use a cached list of
+ * instances, which is updated in the background, so they work even while the cell is unreachable. Thread-safe.
  *
  * <p>A Vert.x client uses its resolver for every address, so a client with this resolver can only call services.
  *
- * <p>A call fails with an {@code IllegalStateException} from Vert.x if the service has no instances. If the cell cannot be
- * queried for the first call, that fails like {@link NameRegistry#resolve}.
+ * <p>A call fails with an {@code IllegalStateException} from Vert.x if the service has no instances. If the first call for a name cannot
+ * query the cell, the call fails with the same exception as {@link NameRegistry#resolve}.
  */
 public final class ServiceResolver implements AddressResolver<ServiceAddress> {
     private final NameRegistry registry;
@@ -39,8 +39,8 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
     }
 
     /**
-     * Returns a load balancer that chooses with {@code balancer}, which can use weights and metadata. Only for clients with a
-     * {@link ServiceResolver}.
+     * Returns a Vert.x load balancer that delegates to {@code balancer}, which can choose instances by weight and metadata. Only for
+     * clients with a {@link ServiceResolver}.
      *
      * <p>Such a client can also use the built-in load balancers of Vert.x.
      */

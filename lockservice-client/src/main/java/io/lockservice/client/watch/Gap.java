@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * A part of the cell's history that a watch cannot report.
  *
  * @param revision the watch continues after this revision
- * @param isOtherCell whether the cell was created again or restored from a backup. Then earlier revisions mean nothing in it
+ * @param isOtherCell whether the cell was recreated or restored from a backup. If so, revisions from before the gap are meaningless in the
+ *     new cell
  * @param refusal the cell's error {@code compacted} if the cell has dropped the events; otherwise null
  * @param cellId the id of the cell in which the watch continues; empty if it has none
  */

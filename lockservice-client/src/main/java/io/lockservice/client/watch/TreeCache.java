@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * <p>If the given root begins with {@code /ls/local}, so do all names in the copy. A directory has empty content. A node's stat is not
  * updated by the events of its children, so {@code childCount} and {@code childGeneration} may be outdated.
  *
- * <p>A reload needs heap for both the old and the new tree. The copy is not updated while files change faster than it can read them,
- * because the cell sends only a file's latest content. The copy leaves out nodes that the client may not read, and their descendants. If
- * the client may no longer read the root, the copy keeps its last state, and listeners get {@code interrupted}.
+ * <p>A reload needs heap for both the old and the new tree. Updates stall while files change faster than the client can read them: the cell
+ * sends only a file's latest content, so the client cannot assemble a consistent snapshot until it catches up. The copy leaves out nodes
+ * that the client may not read, and their descendants. If the client may no longer read the root, the copy keeps its last state, and
+ * listeners get {@code interrupted}.
  *
  * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait during a reload. A large
  * tree is reloaded less often, to keep the average at 10 kB/s or less: 100,000 small files reload only about every 70 minutes. The leader
@@ -56,7 +57,7 @@ public final class TreeCache implements AutoCloseable {
     private final Feed feed;
     private final Listeners<TreeListener> listeners;
 
-    /** The cached nodes by name. Only the loop changes this map, while it holds the map's monitor. */
+    /** The cached nodes by name. The map is modified only on the client's event loop, and only while synchronized on the map. */
     private final NavigableMap<String, Contents> nodes = new TreeMap<>();
 
     private volatile long revision = -1;
@@ -103,8 +104,8 @@ public final class TreeCache implements AutoCloseable {
     /**
      * Starts to load the tree and to follow its changes, unless this cache is already started.
      *
-     * @return succeeds once the tree is loaded. Fails if an attempt to load it fails first. The copy then keeps trying until it is closed,
-     *     and you may call this method again
+     * @return a future that succeeds once the tree is loaded, or fails as soon as an attempt to load it fails. After a failure, the cache
+     *     keeps trying until it is closed, and you may call this method again
      */
     public Future<Void> start() {
         return feed.start();

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeoutException;
  * <p>All users share the session: do not close it. Thread-safe.
  *
  * <p>A bean that injects a plain {@code Session} gets a separate session, which is not replaced when it ends. If the bean is in the refresh
- * scope, a refresh closes that session. Each {@code getObject()} of an {@code ObjectProvider} of sessions opens one that you must close.
+ * scope, a refresh closes that session. Each call of {@code getObject()} on an {@code ObjectProvider<Session>} opens a new session, which
+ * you must close.
  */
 public final class RenewingSession {
     private final LockServiceClient client;
