@@ -15,16 +15,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loop of a client. It runs one task at a time, in order, and has a monotonic clock and timers. The client's state is
- * confined to it; other threads may only read what is documented as thread-safe. For recipes.
+ * The event loop of a client. It runs one task at a time, in order, and has a monotonic clock and timers. The client's state is confined to
+ * the loop; other threads may only read what is documented as thread-safe. This interface is meant for implementing recipes, such as
+ * semaphores and barriers.
  */
 public interface Loop {
     /** A monotonic clock in nanoseconds. Only differences are meaningful. Thread-safe. */
     long nanoTime();
 
     /**
-     * How long the machine was suspended in total while {@link #nanoTime()} stood still, in nanoseconds. Never decreases. This time uses up
-     * a lease too, because the cell's clocks kept running. Thread-safe.
+     * The total time that {@link #nanoTime()} has missed because the machine was suspended, in nanoseconds. Never decreases. Suspended time
+     * counts against a lease, because the cell's clocks keep running. Thread-safe.
      */
     long sleptNanos();
 
@@ -37,8 +38,9 @@ public interface Loop {
     }
 
     /**
-     * Runs {@code task} on the loop: at once if the caller is on it, else soon. After the client's Vert.x was closed, it runs
-     * on the caller's thread, so that objects made with the client can still be closed and report that they have ended.
+     * Runs {@code task} on the loop: immediately if called from the loop, and otherwise asynchronously. Once the client's Vert.x instance
+     * is closed, the task runs on the calling thread instead, so that objects created with the client can still be closed and report that
+     * they have ended.
      */
     void execute(Runnable task);
 
@@ -122,7 +124,7 @@ public interface Loop {
     }
 
     /**
-     * Creates an executor with one daemon thread, for code of the program that may block and so must not run on the loop. Thread-safe.
+     * Creates an executor with one daemon thread, for application code that may block and therefore must not run on the loop. Thread-safe.
      *
      * @hidden
      */
@@ -147,7 +149,7 @@ public interface Loop {
         thread.shutdown();
     }
 
-    /** Completes when {@code awaited} succeeds or fails, but after {@code atMostMs} at the latest. */
+    /** Returns a future that succeeds as soon as {@code awaited} completes, even with a failure, or {@code atMostMs} has elapsed. */
     default Future<Void> within(long atMostMs, Future<?> awaited) {
         Promise<Void> promise = Promise.promise();
         Timer timer = after(atMostMs, promise::tryComplete);

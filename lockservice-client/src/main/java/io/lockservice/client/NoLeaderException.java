@@ -3,9 +3,14 @@ package io.lockservice.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deadline passed and nothing was executed. Either no replica could be reached ({@code unreachable}), or the reachable ones
- * had no leader or were overloaded, or belonged to another cell ({@code wrong-cell-id}), or the
- * session was in jeopardy ({@code in-jeopardy}). It is safe to try again later.
+ * The deadline passed and nothing was executed, so it is safe to try again later. The possible causes are:
+ *
+ * <ul>
+ *   <li>No replica could be reached ({@code unreachable}).
+ *   <li>The reachable replicas had no leader or were overloaded.
+ *   <li>The reachable replicas belonged to another cell ({@code wrong-cell-id}).
+ *   <li>The session was in jeopardy ({@code in-jeopardy}).
+ * </ul>
  */
 public final class NoLeaderException extends LockServiceException {
     private static final long serialVersionUID = 1L;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param body null for none
  * @param key the {@code Idempotency-Key} of all attempts; null if the client creates one, as it does for writes, or if none is
  *     needed
- * @param isWrite whether a retry without the key could execute the operation twice
- * @param timing how long it may take
+ * @param isWrite whether the operation is a write, which needs an idempotency key so that a retry does not execute it twice
+ * @param timing how long the operation may take
  * @param isKeyNew whether {@code key} has never been sent before; see {@link #firstWithItsKey}
  */
 public record Operation(
@@ -56,8 +56,8 @@ public record Operation(
      * @param waitMs how long the cell may wait before it answers
      * @param maxBackoffMs the longest pause between two attempts
      * @param lane the connection pool to use, such as that for ordinary calls, long polls or keep-alives
-     * @param once whether the operation is not retried
-     * @param firstSentNanos if this repeats an earlier write, when that was first sent, by {@link Loop#elapsedNanos}; else null
+     * @param once whether retries are disabled
+     * @param firstSentNanos for a retry of an earlier write, the {@link Loop#elapsedNanos} of the write's first attempt; otherwise null
      */
     public record Timing(
             long withinMs,
@@ -143,16 +143,19 @@ public record Operation(
         return new Operation(method, path, Collections.unmodifiableMap(more), body, key, isWrite, timing, isKeyNew);
     }
 
-    /** Returns a copy that the cell refuses unless {@code sequencer} is valid when the operation is executed (Burrows, SetSequencer). */
+    /**
+     * Returns a copy that the cell refuses unless {@code sequencer} is valid when the operation is executed. This corresponds to
+     * {@code SetSequencer} in Burrows's Chubby paper.
+     */
     public Operation fencedBy(String sequencer) {
         return header("Lockservice-Sequencer", sequencer);
     }
 
     /**
-     * Returns a copy that repeats a write whose outcome is unknown, with the same idempotency key. The cell answers with the first outcome,
-     * or executes the write if it never arrived.
+     * Returns a copy that repeats a write whose outcome is unknown, with the same idempotency key. The cell returns the original outcome,
+     * or executes the write now if the original request never arrived.
      *
-     * <p>This works within {@link #REPEATABLE} after the first attempt. Later the copy fails with an {@link OutcomeUnknownException} again,
+     * <p>Send the copy within {@link #REPEATABLE} of the first attempt. After that, it fails with another {@link OutcomeUnknownException},
      * because the cell may have forgotten the outcome.
      */
     public Operation settling(OutcomeUnknownException unknown) {
@@ -167,25 +170,27 @@ public record Operation(
     }
 
     /**
-     * Returns a copy with this idempotency key instead of a new one. To resolve an {@link OutcomeUnknownException}, use {@link #settling},
-     * or repeat the write within {@link #REPEATABLE} after the first attempt.
+     * Returns a copy that uses the given idempotency key instead of a generated one. To resolve an {@link OutcomeUnknownException}, use
+     * {@link #settling}. If you repeat the write with this method instead, do so within {@link #REPEATABLE} of the first attempt.
      */
     public Operation idempotencyKey(String value) {
         return new Operation(method, path, headers, body, value, isWrite, timing);
     }
 
     /**
-     * Returns a copy that declares that its {@link #idempotencyKey} has never been sent before. The cell may then forget the outcome as
-     * soon as the client has received it, as it does for keys that the client creates. After that, the cell cannot detect a duplicate. So
-     * reuse the key only if this operation gets no answer, or {@code 202 Accepted}.
+     * Returns a copy whose {@link #idempotencyKey} is marked as never sent before. The key is then treated like one that the client
+     * generates: the cell may discard the stored outcome as soon as the client has received the answer.
+     *
+     * <p>Reuse the key only if this operation gets no answer or gets {@code 202 Accepted}. After any other answer, the cell may no longer
+     * recognize a duplicate.
      */
     public Operation firstWithItsKey() {
         return new Operation(method, path, headers, body, key, isWrite, timing, true);
     }
 
     /**
-     * Returns a copy for a long poll, whose timeouts are longer by {@code waitMs}. Pass the time for which the request lets the cell wait
-     * before it answers.
+     * Returns a copy for a long poll, with its timeouts extended by {@code waitMs}. Pass the same wait time that the request sends to the
+     * cell.
      */
     public Operation waiting(long waitMs) {
         return new Operation(method, path, headers, body, key, isWrite, timing.waiting(waitMs), isKeyNew);

@@ -52,7 +52,7 @@ public final class Pending<T> {
      * Blocks an ordinary or a virtual thread until the call is complete, and returns the result. If the thread is interrupted,
      * the call is cancelled.
      *
-     * @throws IllegalStateException if it would have to wait on a thread of Vert.x; the call is cancelled
+     * @throws IllegalStateException if this method would have to block a Vert.x thread; the call is then cancelled
      */
     public T await() throws InterruptedException {
         try {
@@ -103,8 +103,8 @@ public final class Pending<T> {
     }
 
     /**
-     * Returns a view of this call for a result that must be released, such as a lock. {@code undo} gets the result if it arrives after the
-     * caller of {@link #await} or {@link #toCompletableFuture} has given up.
+     * Returns a view of this call that releases an abandoned result, such as a lock. If the result arrives after the caller of
+     * {@link #await} or {@link #toCompletableFuture} has stopped waiting, it is passed to {@code undo}.
      *
      * @hidden
      */

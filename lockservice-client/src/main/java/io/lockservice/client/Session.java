@@ -30,18 +30,20 @@ import org.jspecify.annotations.Nullable;
  * closed.
  *
  * <p>The client measures the lease on its monotonic clock, from when it <em>sent</em> the last successful keep-alive, and subtracts the
- * possible clock drift. So the lease always ends in the client before it ends in the cell. {@link #state()}, {@link #isSafe()} and
- * {@link #remainingMs()} read the clock when they are called, from any thread. After a pause of the process they are correct at once, even
- * before any listener is called. Time during which the machine was suspended uses up the lease, even if the monotonic clock stood still.
+ * possible clock drift. The lease therefore always ends in the client before it ends in the cell. As long as keep-alives succeed, at least
+ * half of the lease remains.
  *
- * <p>While the session is in jeopardy, calls in it wait. They continue when the session is safe again, and fail if it ends or
- * their deadline passes.
+ * <p>{@link #state()}, {@link #isSafe()} and {@link #remainingMs()} may be called from any thread. They read the clock on every call, so
+ * they are correct right after a process pause, even before any listener is called.
+ *
+ * <p>Time that the machine spends suspended counts against the lease, even if the monotonic clock stops. On systems other than Linux, a
+ * forward jump of the wall clock looks like a suspension, and can put the session in jeopardy until the cell next answers.
+ *
+ * <p>If the lease runs out without an answer from the cell, the session is in {@linkplain State#JEOPARDY jeopardy}, and its calls wait
+ * until it is safe again. A waiting call fails if the session ends. If the call's deadline passes first, the call fails with a
+ * {@code NoLeaderException} ({@code in-jeopardy}).
  *
  * <p>A session that has ended never comes back, and nothing replaces it silently: open a new one and acquire the locks again.
- *
- * <p>A call whose deadline passes in jeopardy fails with a {@code NoLeaderException} ({@code in-jeopardy}). While keep-alives
- * succeed, at least half of the lease is left. Outside Linux, a forward jump of the wall clock looks like a suspension, and can put
- * the session in jeopardy until the next answer.
  */
 public final class Session {
     private static final System.Logger LOG = PlainLog.of(Session.class);
@@ -135,8 +137,8 @@ public final class Session {
         /**
          * Called before {@code operation} is sent.
          *
-         * @return called when the operation has ended: with null if it was executed, else with the failure. After an
-         *     {@link OutcomeUnknownException}, or anything that is not a {@link LockServiceException}, it may still be executed
+         * @return a callback for the outcome, which receives null if the operation was executed, and otherwise the failure. The cell may
+         *     still execute the operation if the failure is an {@link OutcomeUnknownException}, or is not a {@link LockServiceException}
          */
         Consumer<@Nullable Throwable> sending(Operation operation);
     }
@@ -179,9 +181,11 @@ public final class Session {
     }
 
     /**
-     * Whether the program is assumed to have noticed a loss of the session's locks. {@code HeldLock.close} throws only for a loss that the
-     * program has not noticed. True if the program has closed the session or has a listener on it. Also true if its latest call of
-     * {@link #isSafe} returned false, at or after {@code sinceNanos}.
+     * Whether the program is assumed to have noticed a loss of the session's locks. This is the case if the program has closed the session
+     * or has a listener on it. It is also the case if the latest call to {@link #isSafe} was made at or after {@code sinceNanos} and
+     * returned false.
+     *
+     * <p>{@code HeldLock.close} uses this method to throw only for a loss that the program has not noticed.
      *
      * @hidden
      */
@@ -207,8 +211,8 @@ public final class Session {
     }
 
     /**
-     * Same as {@link #addListener}, for the client's internal listeners. They do not tell the program of a lost lock, so
-     * {@code HeldLock.close} still throws for a loss that the program has not noticed.
+     * Adds one of the client's internal listeners. Unlike a listener added with {@link #addListener}, it does not count as notifying the
+     * program of a lost lock, so it does not stop {@code HeldLock.close} from throwing for that loss.
      *
      * @hidden
      */
@@ -224,8 +228,8 @@ public final class Session {
 
     /** Removes a listener. */
     public void removeListener(SessionListener listener) {
-        // If the session is in jeopardy or has expired, this listener tells the program so. Keep it in the set then, or
-        // HeldLock.close would throw as if the program had never noticed the loss (see isLossKnown).
+        // If the session is no longer safe, the listener counts as having warned the program, so leave it in
+        // applicationListeners. Otherwise HeldLock.close would throw for an unnoticed loss (see isLossKnown).
         if (state() == State.SAFE) {
             applicationListeners.remove(listener);
         }
@@ -247,7 +251,7 @@ public final class Session {
         SessionCalls.Running call = calls.call(operation);
         Future<Response> done = loop.call(() -> {
             if (state() == State.EXPIRED) {
-                // The session has ended by the clock, but no timer has noticed that yet.
+                // The lease and grace period may have run out before the timer fired. If so, end the session now.
                 checkLease();
             }
             return client.refusedFences()
@@ -270,7 +274,11 @@ public final class Session {
         return cacheLimits;
     }
 
-    /** Sets the guard to call before each operation in this session. Must be called on the loop. */
+    /**
+     * Sets the hook that this session calls before it sends each operation. Must be called on the client's event loop.
+     *
+     * <p>Programs should not call this method: it replaces the session's only hook, which the session's cache uses to track writes.
+     */
     public void guardWrites(WriteGuard guard) {
         calls.guard(guard);
     }
@@ -319,10 +327,11 @@ public final class Session {
     }
 
     /**
-     * Keeps the session's locks from being released until {@code work} is complete. If the session is closed earlier, the cell is not told,
-     * and the lease runs out instead. Thread-safe.
+     * Keeps the session's locks from being released until {@code work} is complete. If the session is closed while the work is still
+     * running, the client lets the lease run out instead of asking the cell to end the session. Thread-safe.
      *
-     * <p>If the whole client is closed, it first waits for the work up to its operation timeout, and renews the lease meanwhile.
+     * <p>When the whole client is closed, it first waits up to the operation timeout for the work to finish, and keeps renewing the lease
+     * in the meantime.
      *
      * @hidden
      */
@@ -371,8 +380,9 @@ public final class Session {
     }
 
     /**
-     * Makes the cell keep this session and its locks until the time {@code nanos}, even if the session is closed earlier and this process
-     * then ends. The time is on the clock of {@link Loop#elapsedNanos}, and at most a day ahead. Thread-safe.
+     * Delays the effect of closing this session until the time {@code nanos}. If the session is closed before then, the cell keeps the
+     * session and its locks until that time, even if this process exits. {@code nanos} is a {@link Loop#elapsedNanos} value, at most a day
+     * in the future. Thread-safe.
      *
      * @hidden
      */
@@ -381,8 +391,8 @@ public final class Session {
     }
 
     /**
-     * Stops renewing the lease, so that the session expires unless it is closed first. A recipe calls this before it waits for its work to
-     * stop, so that hanging work cannot keep the session alive.
+     * Stops renewing the lease, so that the session expires unless it is closed first. Call this before waiting for work under the
+     * session's locks to stop, so that work that hangs cannot keep the session alive.
      */
     public void stopRenewal() {
         loop.execute(() -> {
@@ -401,8 +411,8 @@ public final class Session {
     }
 
     /**
-     * Returns this session's single instance of the class {@code type}, which {@code factory} creates at the first call. Recipes keep their
-     * state for each session here. Thread-safe.
+     * Returns this session's single instance of the class {@code type}, which {@code factory} creates on first use. Recipes (utilities
+     * built on a session, such as semaphores) keep their per-session state here. Thread-safe.
      */
     public <T> T recipe(Class<T> type, Function<Session, T> factory) {
         return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
@@ -449,8 +459,8 @@ public final class Session {
     }
 
     /**
-     * Calls the listeners for each change of the session's {@link State} since they were last called. No state is skipped: if a safe
-     * session has expired by the clock, they are first told of the jeopardy.
+     * Checks the lease against the clock, and notifies the listeners if the session's {@link State} has changed. No state is skipped: if
+     * the session was safe at the last check and has expired since, the listeners get {@code jeopardy} before {@code expired}.
      */
     void checkLease() {
         if (endReason != null) {
@@ -492,8 +502,8 @@ public final class Session {
         long nanos = lease.nextChangeNanos(nowNanos, loop.sleptNanos());
         if (stateTimer != null) {
             if (endReason == null && stateTimerFiresAtNanos - nowNanos <= nanos) {
-                // The existing timer fires early enough, and then sets the next one. Keeping it costs less than
-                // replacing it after each keep-alive.
+                // Keep the existing timer: it fires no later than needed, and then schedules the next one. This is
+                // cheaper than replacing the timer after every keep-alive.
                 return;
             }
             stateTimer.cancel();

@@ -5,8 +5,8 @@ import io.lockservice.api.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives what happens to a session, in order, on the client's loop, where it must not block. If a listener throws, the
- * exception is logged and the other listeners are still called.
+ * Receives a session's state changes and events, in order. Its methods run on the client's event loop and must not block. If a listener
+ * throws, the exception is logged and the other listeners are still called.
  */
 public interface SessionListener {
     /**

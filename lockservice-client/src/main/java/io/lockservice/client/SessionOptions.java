@@ -10,13 +10,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a session is opened. With a short lease, the locks of a crashed program are free sooner, but the program also loses them
- * after a shorter pause of its process or of the network.
+ * The options for opening a session. A short lease frees the locks of a crashed program sooner, but also makes a live program more likely
+ * to lose its locks during a process pause or a network outage.
  *
  * @param clientName up to 128 characters, shown to operators. Only a session with the same name can reclaim a lost lock
  * @param leaseMs 1,000 to 86,400,000; at most 60,000 with a cache, because writers may have to wait until the lease ends
  * @param metadata shown to operators together with the session
- * @param graceMs how long the client keeps trying to renew the session after its lease ran out (Burrows: 45 s)
+ * @param graceMs how long the client keeps trying to renew the session after its lease has run out (45 s in Burrows's Chubby paper)
  * @param copies the limits of the session's cache; null for no cache
  */
 public record SessionOptions(
@@ -103,14 +103,14 @@ public record SessionOptions(
 
     /**
      * Returns a copy with a cache of up to 5,000 entries and 16 MiB. Repeated reads are then answered locally, and are never stale. The
-     * cache has contents, stats, lists of children, and the absence of a node.
+     * cache stores file contents, stats and lists of children, and remembers which nodes do not exist.
      *
      * <p>The cell tracks at most 10,000 cached entries per session, and further reads are not cached. An entry that the client has evicted
      * counts towards that limit until its node changes.
      *
-     * <p>A session does not cache a node that it is changing or whose lock it waits for, nor the directories above. If the write or lock
-     * request is cancelled or its outcome is unknown, the node stays uncached until {@link Operation#settling} finds the outcome, or else
-     * for the rest of the session.
+     * <p>While a session is changing a node or waiting for the node's lock, it caches neither that node nor its ancestors. They stay
+     * uncached for the rest of the session if the request is cancelled or has an unknown outcome, unless a retry with
+     * {@link Operation#settling} determines the outcome.
      */
     public SessionOptions withCache() {
         return withCache(DEFAULT_CACHE_LIMITS);

@@ -131,8 +131,8 @@ public record ClientCall(
     }
 
     /**
-     * Returns a copy of this call that lets the cell drop the stored outcome of the earlier idempotency key {@code key}: see
-     * {@link #keyToForget}. This works only if the call has an idempotency key of its own.
+     * Returns a copy of this call that allows the cell to discard the stored outcome of an earlier call, whose idempotency key was
+     * {@code key}. Returns this call unchanged if it has no idempotency key of its own. See {@link #keyToForget}.
      */
     public ClientCall forgetting(@Nullable String key) {
         if (idempotency == null || Objects.equals(key, idempotency.forget())) {
@@ -143,17 +143,17 @@ public record ClientCall(
     }
 
     /**
-     * Makes a write execute only once, however often it is sent.
+     * An idempotency key, which ensures that a write is executed only once, no matter how many times it is sent.
      *
      * @param key as the client sent it, 1 to 64 visible ASCII characters
      * @param fingerprint hash of the whole request (method, name, query, conditions, body); the same key with another
      *     fingerprint is refused
-     * @param forget an earlier key of the same session or principal that will never be sent again, or null. The cell may drop
-     *     its outcome
+     * @param forget an earlier key of the same session or principal that will never be sent again, or null. The cell may discard the
+     *     outcome stored for that key
      */
     public record Idempotency(
             String key, long fingerprint, @Nullable String forget) {
-        /** Creates an idempotency key whose {@link #forget} is null. */
+        /** Creates an idempotency key that names no earlier key for the cell to {@link #forget}. */
         public Idempotency(String key, long fingerprint) {
             this(key, fingerprint, null);
         }

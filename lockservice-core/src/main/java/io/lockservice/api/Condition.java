@@ -14,7 +14,7 @@ public record Condition(java.util.@Nullable List<Version> match, boolean mustBeA
     public static final Condition NONE = new Condition(null, false, false);
 
     /**
-     * The version of a file, as its HTTP {@code ETag} has it: the node's {@linkplain Stat#instance instance number} and its content
+     * The version of a file, as encoded in its HTTP {@code ETag}: the node's {@linkplain Stat#instance instance number} and its content
      * generation.
      */
     public record Version(long instance, long contentGeneration) {}

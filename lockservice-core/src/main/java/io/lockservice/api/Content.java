@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** The content of a file. Contents are equal if their bytes are. Nobody may change the array. */
+/** The content of a file. Two instances are equal if they hold the same bytes. The underlying byte array must not be modified. */
 public final class Content {
     /** No bytes. */
     public static final Content EMPTY = new Content(new byte[0]);
 
-    /** The most bytes that ZooKeeper takes in a request by default. */
+    /** ZooKeeper's default limit on the size of a request, in bytes. */
     private static final int MAX_ZNODE_BYTES = 1 << 20;
 
     /** The bytes, as one {@code byte[]} or split into a {@code byte[][]}. See {@link Pieces}. */
@@ -41,8 +41,11 @@ public final class Content {
     }
 
     /**
-     * Returns the maximum size of the file {@code name} in a write over HTTP. This is {@link #limitFor}, capped at {@code maxBodyBytes}
-     * (the cell's {@code http.maxBodyBytes}), but never less than {@code configured}.
+     * Returns the maximum size of the file {@code name} when it is written over HTTP. The result is {@link #limitFor} capped at
+     * {@code maxBodyBytes}, but is never less than {@code configured}.
+     *
+     * @param configured the cell's {@code files.maxContentBytes} setting
+     * @param maxBodyBytes the cell's {@code http.maxBodyBytes} setting
      */
     public static int limitInBody(Name name, int configured, int maxBodyBytes) {
         return Math.max(configured, Math.min(maxBodyBytes, limitFor(name, configured)));
@@ -53,7 +56,7 @@ public final class Content {
         return Pieces.joined(storage);
     }
 
-    /** Passes the bytes to {@code action} in order, without a copy. It must not change them. */
+    /** Passes the bytes to {@code action} in order, without copying them. The action must not modify the arrays that it receives. */
     public void forEachPiece(Consumer<byte[]> action) {
         Pieces.forEach(storage, action);
     }

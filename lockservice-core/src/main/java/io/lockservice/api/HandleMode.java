@@ -10,7 +10,9 @@ public enum HandleMode {
     WRITE,
     /** Acquiring and releasing the lock; needs the right to write. */
     LOCK,
-    /** Changing which ACLs the node names. In a cell without authentication, this mode also allows releasing the lock by force. */
+    /**
+     * Changing which ACLs are assigned to the node. In a cell without authentication, this mode also allows releasing the lock by force.
+     */
     CHANGE_ACL;
 
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

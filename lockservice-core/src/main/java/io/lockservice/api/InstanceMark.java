@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of sidecar files, called <i>marks</i>, that can be stored next to the file of a service instance. A mark holds data that the
- * instance's program must not overwrite, or that its callers must not see. The mark's name is a prefix followed by the instance's id. As a
- * separate file in the service's directory, a mark has the ACLs of the service, and stays when the program registers again.
+ * instance's program must not overwrite, or that the service's clients must not see. The mark's name is a prefix followed by the instance's
+ * id. Because a mark is a separate file in the service's directory, it has the service's ACLs and is preserved when the program registers
+ * again.
  */
 public enum InstanceMark {
     /** Marks an instance that an operator or the service's team has drained. */
@@ -50,14 +51,17 @@ public enum InstanceMark {
         return mark == DRAIN || mark == CHECK;
     }
 
-    /** Whether the file name of this mark for {@code instance} is short enough: at most {@link Name#MAX_COMPONENT_BYTES}. */
+    /**
+     * Whether a sidecar file of this kind can be named after the service instance {@code instance}. The file name, a prefix followed by the
+     * instance's id, must not exceed {@link Name#MAX_COMPONENT_BYTES}.
+     */
     public boolean fitsBeside(Name instance) {
         return Utf8.length(prefix + instance.leaf()) <= Name.MAX_COMPONENT_BYTES;
     }
 
     /**
-     * Returns the name of the file that holds this kind of mark for {@code instance}. It is valid only if the mark
-     * {@link #fitsBeside fits}.
+     * Returns the name of the sidecar file of this kind for the service instance {@code instance}. The name is valid only if
+     * {@link #fitsBeside} returns true.
      */
     public Name beside(Name instance) {
         return sibling(instance, prefix + instance.leaf());

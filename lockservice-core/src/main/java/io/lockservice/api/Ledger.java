@@ -6,16 +6,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Additional metadata of a node, as ZooKeeper's znodes need it: attributes, and a counter for each kind of change.
+ * The additional metadata that a node needs to act as a ZooKeeper znode: attributes, and a counter for each kind of change.
  *
- * <p>A node has no ledger until a {@link Request.Edit} creates it, changes it, or creates a child of it. Unlike the generations in a
- * {@link Stat}, the counters start at 0, and restoring a backup does not change them.
+ * <p>A node gets a ledger when a {@link Request.Edit} first creates the node, changes it, or adds a child to it. Unlike the generations in
+ * a {@link Stat}, the counters start at 0, and restoring a backup does not change them.
  *
- * @param contentRevision the revision that last wrote the content, or else created the node
- * @param childRevision the revision that last created or deleted a child, or else created the node
- * @param contentWrites how often the content was replaced
- * @param attributeWrites how often the attributes were changed without the content
- * @param childrenCreated how many children were ever created. It is the number of the next sequential child
+ * @param contentRevision the revision of the last content write; initially the revision that created the node
+ * @param childRevision the revision that last created or deleted a child; initially the revision that created the node
+ * @param contentWrites how many times the content was replaced
+ * @param attributeWrites how many times the attributes were changed without a content write
+ * @param childrenCreated how many children were ever created, which is also the sequence number of the next sequential child
  * @param untilEmpty whether the cell deletes the node a while after its last child was deleted
  * @param attributes strings that the cell does not interpret, ordered by their keys
  */
@@ -48,7 +48,7 @@ public record Ledger(
 
     /**
      * Returns the ledger of a newly created node. {@code instance} is the node's {@link Stat#instance}, which becomes the initial value of
-     * both revisions.
+     * {@link #contentRevision} and {@link #childRevision}.
      */
     public static Ledger created(long instance, boolean untilEmpty, Map<String, String> attributes) {
         return new Ledger(instance, instance, 0, 0, 0, untilEmpty, applyAttributeChanges(Map.of(), attributes));
@@ -59,8 +59,8 @@ public record Ledger(
         if (stat.ledger() != null) {
             return stat.ledger();
         }
-        // Detect a node that was restored from a backup. Its generations restart at its instance number, so they cannot
-        // be used directly as counts of its changes.
+        // The counters below are derived from the node's generations, which normally count its changes. Restoring a
+        // backup resets the generations to the node's instance number, so a restored node needs different formulas.
         boolean isRestored = stat.aclGeneration() >= stat.instance() && stat.instance() > Integer.MAX_VALUE;
         boolean isFile = stat.kind() == NodeKind.FILE;
         return new Ledger(
@@ -139,7 +139,8 @@ public record Ledger(
     }
 
     /**
-     * Returns a copy with both revisions set to {@code revision}, for a node that is restored from a backup. The counters stay the same.
+     * Returns a copy with {@link #contentRevision} and {@link #childRevision} set to {@code revision}, for a node that is restored from a
+     * backup. The counters stay the same.
      */
     public Ledger risenTo(long revision) {
         return new Ledger(revision, revision, contentWrites, attributeWrites, childrenCreated, untilEmpty, attributes);

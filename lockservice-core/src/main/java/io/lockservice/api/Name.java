@@ -102,7 +102,7 @@ public record Name(String path) implements Comparable<Name> {
         return slash < 0 ? text.length() : slash;
     }
 
-    /** Whether the cell's name in the path {@code text} equals {@code component}. {@code end} is the index after the cell's name. */
+    /** Whether the cell name in the path {@code text} equals {@code component}. The cell name ends just before index {@code end}. */
     private static boolean hasCellName(String text, int end, String component) {
         return end - CELL_NAME_START == component.length() && text.startsWith(component, CELL_NAME_START);
     }
@@ -137,10 +137,10 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /**
-     * Whether this name exceeds the usual limits of length or depth, which only names below {@link #ZNODES} may do.
+     * Whether this name exceeds the usual limits on length or depth. Only names below {@link #ZNODES} may exceed them.
      *
-     * <p>A node with such a name cannot be locked, opened as a handle or cached, and no ACL rule or history rule can be set on it. It
-     * cannot be an ephemeral directory, and is never created as a missing parent.
+     * <p>A node with such a name cannot be locked, opened as a handle or cached, and no ACL rule or history rule can be set on it. Such a
+     * node also cannot be an ephemeral directory, and the cell never creates it automatically as the parent of a new node.
      */
     public boolean isLong() {
         if (!isIn(ZNODES)) {

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The kind of a node. Every node also has a lock. */
 public enum NodeKind {
-    /** A node with content. Its children can only be lock nodes, or files that {@link Request.CreateFile} has created. */
+    /** A node with content. A file can have children, but only nodes that were created for a lock or by {@link Request.CreateFile}. */
     FILE,
     /** A node that has children and no content. */
     DIRECTORY;

@@ -5,9 +5,11 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Splits long byte arrays of the replicated state into short ones, so that they use no more heap than the cell's estimate of their size. A
- * collector such as G1 wastes the rest of a region that the next array does not fit into. So one array of 530 KB takes 1 MiB, and one of
- * 350 KB takes 512 KiB.
+ * Splits long byte arrays of the replicated state into short ones, so that they use no more heap than the cell's estimate of their size.
+ *
+ * <p>Long arrays waste memory because a collector such as G1 divides the heap into regions, and leaves the rest of a region unused if the
+ * next array does not fit. A 1 MiB region holds only one 530 KB array or two 350 KB arrays, so such an array effectively takes 1 MiB or
+ * 512 KiB.
  *
  * <p>The stored form is a {@code byte[]} or a {@code byte[][]}. It is typed as {@code Object}, because a wrapper class would cost extra
  * heap for each small file.

@@ -22,8 +22,9 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     }
 
     /**
-     * Returns a {@link ProblemCode#NO_SUCH_NODE} problem for {@code name}. Its detail text must stay the same in every release, because it
-     * becomes part of the replicated state as the outcome of a write. The server may reword it in the reply to the client.
+     * Returns a {@link ProblemCode#NO_SUCH_NODE} problem for {@code name}. The detail text must not change between releases: it is stored
+     * in the replicated state as the outcome of a write, so all replicas must produce the same text. The server may still reword the text
+     * when it replies to the client.
      */
     public static Problem noSuchNode(Name name) {
         return new Problem(ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "'; make it first");

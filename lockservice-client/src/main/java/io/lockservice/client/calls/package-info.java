@@ -1,10 +1,12 @@
 /**
- * The cell's HTTP API as typed calls. Each topic has a class, with a method for each route that is named like its {@code operationId} in
- * {@code openapi.yaml}. A route whose reply can have several shapes has further methods. Replies are records, which
- * {@link io.lockservice.client.calls.Records} fills.
+ * The cell's HTTP API as typed calls. There is one class per topic and one method per route. Each method is named after its route's
+ * {@code operationId} in {@code openapi.yaml}. A route whose reply can have several shapes has additional methods.
+ * {@link io.lockservice.client.calls.Records} decodes the replies into records.
  *
- * <p>A call is only a value: a client or session sends it. A method leaves out fields that have their default value, because an older cell
- * refuses the fields that it does not know. Not for programs: this package may change in every version.
+ * <p>These methods only build a call; a client or session sends it. They omit fields that have their default value, because an older cell
+ * rejects fields that it does not know.
+ *
+ * <p>Programs should not use this package, which may change in any release.
  */
 @NullMarked
 package io.lockservice.client.calls;

@@ -67,8 +67,8 @@ public final class AtomicRegister {
     }
 
     /**
-     * Returns the same register, with writes allowed only while {@code lock} is held. The cell refuses a write after the lock
-     * is lost with {@code sequencer-invalid}, even if this program still believes it holds the lock.
+     * Returns the same register, with writes allowed only while {@code lock} is held. Once the lock is lost, the cell refuses writes with
+     * {@code sequencer-invalid}, even if this program still believes it holds the lock.
      */
     public AtomicRegister fencedBy(HeldLock lock) {
         return new AtomicRegister(client, name, lock, settlingTime);

@@ -14,14 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A barrier that makes programs wait until somebody opens it. It is closed as long as its node exists. Every program may
- * close or open it.
+ * A barrier that makes programs wait until somebody opens it. The barrier is closed as long as its node exists. Any program may close or
+ * open it.
  *
- * <p>All programs that wait when the barrier opens pass, even if it is closed again at once. Closing and opening take effect at
- * most once: if the outcome is unknown, the client retries for up to a minute to find it out. Thread-safe. Futures complete as
- * {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
+ * <p>When the barrier opens, every waiting program proceeds, even if the barrier is closed again immediately. A call that closes or opens
+ * the barrier takes effect at most once. If its outcome is unknown, the client retries for up to a minute to determine the outcome.
+ * Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  */
-@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
+@SuppressWarnings("InlineMeSuggester") // Adding @InlineMe to deprecated methods needs an Error Prone dependency.
 public final class DistributedBarrier {
     private static final long NO_INSTANCE = -1;
 
@@ -39,20 +39,20 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Closes the barrier until {@link #remove} is called. If {@link #setFor} has already closed it, it now stays closed after that session
-     * has ended.
+     * Closes the barrier until {@link #remove} is called. A barrier that was already closed with {@link #setFor} will no longer open when
+     * the session that closed it ends.
      *
-     * @return true if it was open before. Fails with {@code barrier-owned} if its node is an ephemeral file of one session
+     * @return true if the barrier was open. Fails with {@code barrier-owned} if the node is an ephemeral file owned by a single session
      */
     public Future<Boolean> set() {
         return client.loop().call(this::closePermanently);
     }
 
     /**
-     * Closes the barrier until {@link #remove} or the end of {@code session}, so that a program that dies does not leave it
-     * closed. If several sessions do that, the barrier opens with the end of the last.
+     * Closes the barrier until {@link #remove} is called or {@code session} ends, so that a crashed program does not leave the barrier
+     * closed. If several sessions close the barrier this way, it opens when the last of them ends.
      *
-     * @return true if it was open before. Fails with {@code barrier-owned} if its node is an ephemeral file of another session
+     * @return true if the barrier was open. Fails with {@code barrier-owned} if the node is an ephemeral file owned by another session
      */
     public Future<Boolean> setFor(Session session) {
         return session.client()
@@ -71,9 +71,10 @@ public final class DistributedBarrier {
                 .map(outcome -> outcome == SharedEphemeralFile.Outcome.CREATED);
     }
 
-    /** Opens the barrier. Succeeds also if it is already open. */
+    /** Opens the barrier. Succeeds even if it is already open. */
     public Future<Void> remove() {
-        // Retry until the outcome is known: a delayed duplicate could open a barrier that was closed in the meantime.
+        // Retry until the outcome is known. Otherwise an attempt could still be in flight when this call completes, and
+        // would reopen the barrier if it arrived after someone had closed the barrier again.
         return client.loop()
                 .call(() -> RetriedWrite.write(client, NodeApi.deleteNode(name, false), RetriedWrite.DEFAULT)
                         .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null)));
@@ -92,7 +93,7 @@ public final class DistributedBarrier {
     /**
      * Starts to wait for the barrier to open, and returns without blocking.
      *
-     * @deprecated the name looks as if it blocks; use {@link #whenOpen()}
+     * @deprecated the name wrongly suggests that this method blocks; use {@link #whenOpen()}
      */
     @Deprecated
     public Waiting<Void> await() {
@@ -113,9 +114,10 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Turns a barrier that {@link #setFor} has closed into one that stays closed after the sessions end. It writes content to the
-     * {@link SharedEphemeralFile}, which makes the file permanent. Deleting and recreating the file would open the barrier for a moment.
-     * Returns false if the node has changed or is gone.
+     * Makes the barrier's {@link SharedEphemeralFile} permanent, so that a barrier closed with {@link #setFor} stays closed after the
+     * sessions end. Returns false if the node has changed or is gone.
+     *
+     * <p>Writing content to the file is what makes it permanent. Deleting and recreating the file instead would briefly open the barrier.
      */
     private Future<Boolean> makePermanent() {
         return client.call(NodeApi.getNode(name, true))
@@ -139,8 +141,8 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Sends a conditional write; the result is empty if the condition does not hold. Retries until the outcome is known, because a delayed
-     * duplicate of the request could close a barrier that was opened in the meantime.
+     * Sends a conditional write; the result is empty if the condition does not hold. Retries until the outcome is known. Otherwise an
+     * attempt could still be in flight when the call completes, and could close the barrier again after someone had opened it.
      */
     private Future<Optional<Stat>> writeConditionally(ApiCall<Stat> conditional) {
         return RetriedWrite.write(client, conditional, RetriedWrite.DEFAULT)

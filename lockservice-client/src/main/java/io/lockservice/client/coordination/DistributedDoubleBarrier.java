@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a fixed number of programs start a round together and finish it together. {@link #enterAsync} waits until enough programs have
- * entered, {@link Pass#leaveAsync} until all of them have left. After that the next round can start.
+ * entered, and {@link Pass#leaveAsync} waits until all of them have left. After that the next round can start.
  *
  * <p>Every waiting program holds a lock in {@code name/in}, so a program that dies while it waits does not count. One transaction chooses
  * the members of the round, and writes them to {@code name/round}. The members proceed once each of them has seen that file or has died.
- * Programs that come later, or exceed the number, wait for the next round. The cell deletes all these nodes when the last program has left
- * or died.
+ * Programs that arrive later or do not fit into the round wait for the next one. The cell deletes all these nodes when the last program has
+ * left or died.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  *
- * <p>A paused member delays a round until its lease ends at the latest.
+ * <p>A member whose process is paused can hold up a round, but only until its lease ends.
  */
-@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
+@SuppressWarnings("InlineMeSuggester") // Adding @InlineMe to deprecated methods needs an Error Prone dependency.
 public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;
 
@@ -60,9 +60,9 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Enters, and begins a wait that ends when enough programs have entered to start a round. To block, call {@link Waiting#await} on it.
-     * A session can enter several times, and counts each time. The wait fails with {@code members-differ} if a program with another
-     * number of members has entered before.
+     * Enters the barrier, and starts waiting until enough programs have entered to start a round. To block, call {@link Waiting#await} on
+     * the result. A session can enter several times, and each entry counts as a separate member. The wait fails with {@code members-differ}
+     * if a program that entered earlier specified a different number of members.
      */
     public Waiting<Pass> enterAsync() {
         return Waiting.in(session, name, "entering " + name, new EnterCondition());
@@ -71,7 +71,7 @@ public final class DistributedDoubleBarrier {
     /**
      * Starts to enter the barrier, and returns without waiting for the other members.
      *
-     * @deprecated the name looks as if it blocks; use {@link #enterAsync()}
+     * @deprecated the name wrongly suggests that this method blocks; use {@link #enterAsync()}
      */
     @Deprecated
     public Waiting<Pass> enter() {
@@ -89,8 +89,8 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Cleans up after a cancelled or failed wait: ends the round once all members have left or died. Without this cleanup, a lock of this
-     * session could keep the ephemeral file {@code name/round} alive after the round.
+     * Cleans up after a cancelled or failed wait: ends the round once all members have left or died. This session may still hold a lock on
+     * the ephemeral file {@code name/round}. Without the cleanup, that lock would prevent the file from being deleted after the round.
      */
     private Future<Void> endAbandonedRound() {
         return session.client()
@@ -101,7 +101,8 @@ public final class DistributedDoubleBarrier {
 
     /**
      * Ends the round if all members have left. Otherwise, if this session has locked the file {@code name/round}, starts a background watch
-     * that ends the round later. Without the watch, that lock would keep the file alive if the remaining members crashed.
+     * that ends the round later. The watch is needed in case the remaining members crash: none of them would end the round, and this
+     * session's lock would prevent the file from being deleted.
      */
     private Future<Boolean> endRoundOrWatchIt(BarrierNodes.State state) {
         BarrierNodes.Round round = state.round();
@@ -118,7 +119,10 @@ public final class DistributedDoubleBarrier {
         private final String id = RecipeNodes.uniqueName(session.client());
         private @Nullable Future<HeldLock> memberLock;
 
-        /** The instance number of the round file that this member has locked last. The lock keeps the file from being deleted. */
+        /**
+         * The instance number of the {@code name/round} file that this member most recently locked. The lock keeps the file from being
+         * deleted.
+         */
         private long lockedRoundInstance;
 
         private @Nullable Pass pass;
@@ -182,8 +186,9 @@ public final class DistributedDoubleBarrier {
         }
 
         /**
-         * Takes a shared lock on the file {@code name/round}, and lets this member proceed once all members have one. The file exists only
-         * while it is locked. If a fast member went ahead and closed its session, the file could vanish before the others have read it.
+         * Takes a shared lock on the file {@code name/round}, and lets this member proceed once all members hold such a lock. Waiting for
+         * the others is necessary because the file exists only while it is locked. Otherwise a fast member could finish and close its
+         * session, and the file would disappear before the others had read it.
          */
         private Future<Boolean> lockRoundFileAndTryPass(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
             if (!round.isPermanent() && lockedRoundInstance != round.instance()) {

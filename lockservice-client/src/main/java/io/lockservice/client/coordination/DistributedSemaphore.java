@@ -13,22 +13,22 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A semaphore with a fixed number of permits for all programs together. Each permit is the lock of one node in
- * {@code name/slots}. So there are never more holders than permits, and a holder has a fencing token and learns if its permit
- * is lost, as with any lock.
+ * A semaphore with a fixed number of permits shared by all programs. Each permit is the lock of one node in {@code name/slots}. There can
+ * therefore never be more holders than permits. As with any lock, a holder gets a fencing token and is notified if it loses its permit.
  *
- * <p>Requests that have to wait are served in order: each waits for the lock {@code name/queue}, and takes a permit while it holds
- * that lock. If a program dies at the head of the queue, those behind it wait until its lease ends. A new request takes a permit at
- * once only if that leaves one for every request that waits.
+ * <p>Requests that have to wait are served in order: each waits for the lock {@code name/queue}, and takes a permit while it holds that
+ * lock. If a program dies at the head of the queue, those behind it wait until its lease ends. A new request takes a permit immediately
+ * only if enough free permits remain for all waiting requests.
  *
  * <p>The cell deletes the nodes of a semaphore when nobody holds a permit or waits for one.
  *
  * <p>A session can hold several permits. Thread-safe. Futures complete as {@link io.lockservice.client.LockServiceClient}
  * describes and fail with a {@link LockServiceException}.
  *
- * <p>Callers need read and write permission on the directory. Besides its permits, the semaphore uses one more lock of the session's quota.
+ * <p>Callers need read and write permission on the directory. Each permit counts towards the session's lock quota, and so does one
+ * additional lock for the semaphore itself.
  */
-@SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
+@SuppressWarnings("InlineMeSuggester") // Adding @InlineMe to deprecated methods needs an Error Prone dependency.
 public final class DistributedSemaphore {
     private static final int MAX_PERMITS = 1_000;
 
@@ -62,7 +62,7 @@ public final class DistributedSemaphore {
     /**
      * Starts to acquire a permit, and returns without waiting for it.
      *
-     * @deprecated the name looks as if it blocks; use {@link #acquireAsync(PermitOptions)}
+     * @deprecated the name wrongly suggests that this method blocks; use {@link #acquireAsync(PermitOptions)}
      */
     @Deprecated
     public Future<HeldLock> acquire(PermitOptions options) {
@@ -70,8 +70,8 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * Acquires a permit if one is free. A permit that a waiting request is about to take is not free; finding that out can
-     * take up to 2 s.
+     * Acquires a permit if one is free. Requests that are already waiting take priority, so this call may need up to 2 s to find out
+     * whether a permit is left over.
      *
      * @return the permit; fails with {@link io.lockservice.client.LockHeldException}, which names the holders,
      *     if none is free
@@ -83,7 +83,7 @@ public final class DistributedSemaphore {
     /**
      * Starts an attempt to acquire a free permit, and returns without waiting for the result.
      *
-     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(PermitOptions)}
+     * @deprecated the name wrongly suggests that this method blocks; use {@link #tryAcquireAsync(PermitOptions)}
      */
     @Deprecated
     public Future<HeldLock> tryAcquire(PermitOptions options) {

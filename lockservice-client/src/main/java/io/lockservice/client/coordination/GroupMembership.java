@@ -19,11 +19,12 @@ import java.util.Optional;
 
 /**
  * A group of programs that can see which of them are alive. Every member is an ephemeral file in one directory, so a member whose program
- * dies disappears at the latest one second after its lease ends.
+ * dies disappears within one second of the end of its lease.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  *
- * <p>If another program has a handle on the file of a member, a watch needs up to 80 s to notice that the member's session has ended.
+ * <p>If another program has a member's file open, a watch can take up to 80 s to notice that the member's session has ended. The cell sends
+ * no event in that case, so the watch only finds out when it next lists all members.
  *
  * <p>The cell deletes the directories that members have created once they are empty, except a top-level one such as {@code /ls/local/app}.
  */
@@ -37,8 +38,8 @@ public final class GroupMembership {
     }
 
     /**
-     * Returns the group whose members are in {@code directory}. If that does not exist, the first member creates it, and the cell
-     * deletes it after the last one.
+     * Returns the group whose members are in {@code directory}. If the directory does not exist, the first member to join creates it. The
+     * cell then deletes the directory when the last member leaves, unless it is a top-level directory.
      */
     public static GroupMembership of(LockServiceClient client, String directory) {
         return new GroupMembership(client, Checked.nodeName("a group", directory));

@@ -5,7 +5,7 @@ import io.vertx.core.buffer.Buffer;
 /**
  * A member of a group.
  *
- * <p>Do not compare its token with that of a lock.
+ * <p>A member's token is the instance number of its file. Do not compare it with the fencing token of a lock.
  *
  * @param id the member's id, unique in the group
  * @param data what the member published about itself

@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * One update of a {@link TreeCache}, which may cover several revisions.
  *
- * @param revision the copy now shows the cell as it was at this revision
+ * @param revision the revision of the cell that the cache now reflects
  * @param changes the nodes that were created, written or deleted, in the order of their names
- * @param isFirst whether the copy was loaded for the first time. Then all nodes count as created
- * @param isOtherCell whether the cell was created again or restored from a backup since the last update. Also true if all replicas were
- *     replaced while the client was out of touch with the cell
+ * @param isFirst whether this is the initial load of the cache, in which all nodes are reported as created
+ * @param isOtherCell whether the cell was recreated or restored from a backup since the last update. Also true if all replicas were
+ *     replaced while the client was disconnected from the cell
  */
 public record TreeUpdate(long revision, List<NodeChange> changes, boolean isFirst, boolean isOtherCell) {}

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Reports the events of a file or a tree until it or its client is closed. It needs no session, and never delays a writer. If a replica
- * fails, the watch continues at another one, without a gap and without repeating an event. Thread-safe.
+ * Reports the events of a file or a tree until the watch or its client is closed. A watch needs no session, and never delays a writer. If a
+ * replica fails, the watch continues on another replica without missing or repeating an event. Thread-safe.
  *
  * <p>To know what the files contain now, use a {@link TreeCache}.
  */
@@ -32,10 +32,10 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Starts the watch, unless it runs already.
+     * Starts the watch, unless it is already running.
      *
-     * @return succeeds once the watch is sure to report every later change. Fails if a request to the cell fails first. The watch then
-     *     keeps trying until it is closed, and you may call this method again
+     * @return a future that succeeds once the watch is guaranteed to report every later change, or fails if a request to the cell fails
+     *     before then. After a failure, the watch keeps trying until it is closed, and you may call this method again
      */
     public Future<Void> start() {
         return feed.start();

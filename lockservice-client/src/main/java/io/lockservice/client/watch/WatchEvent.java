@@ -78,8 +78,8 @@ public final class WatchEvent {
     }
 
     /**
-     * Returns the node's stat at the end of this revision. For a deleted node, returns its last stat if it had a
-     * {@linkplain Stat#ledger ledger}, and otherwise null.
+     * Returns the node's stat at the end of this revision. Returns null for a deleted node, unless the node had a
+     * {@linkplain Stat#ledger ledger} (ZooKeeper-style counters and attributes), in which case its last stat is returned.
      */
     public @Nullable Stat stat() {
         return rawEvent.stat();
@@ -98,7 +98,7 @@ public final class WatchEvent {
         return content == null ? null : new String(content.bytes(), StandardCharsets.UTF_8);
     }
 
-    /** The session that has got, lost or requested the lock, or that has expired. Otherwise empty. */
+    /** The session that acquired, lost or requested the lock, or the session that expired. Empty for other events. */
     public String session() {
         return rawEvent.session();
     }
@@ -114,7 +114,7 @@ public final class WatchEvent {
     }
 
     /**
-     * The event as the cell has sent it.
+     * Returns the raw event, as received from the cell.
      *
      * @hidden
      */

@@ -50,7 +50,8 @@ public final class WatchOptions {
 
     /**
      * Returns a copy that resumes after a stored position: the revision and the cell id of a {@link WatchEvent} or a {@link Gap}. If the
-     * cell now has another id, the watch reports a gap, even if that cell has passed the revision. An empty id matches every cell.
+     * cell's id differs from {@code cellId}, the watch reports a gap, even if the cell's current revision is higher than {@code revision}.
+     * An empty id matches every cell.
      */
     public WatchOptions since(long revision, String cellId) {
         if (revision < 0) {
@@ -66,8 +67,11 @@ public final class WatchOptions {
     }
 
     /**
-     * Returns a copy whose listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not
-     * block. Tasks are never submitted from the event loop, so {@link Executor#execute} may block, or run the task directly.
+     * Returns a copy that runs the listener on the given executor, where the listener may block. By default, the listener runs on the
+     * client's event loop and must not block.
+     *
+     * <p>The client never submits tasks from its event loop, so it is safe for {@link Executor#execute} to block or to run the task on the
+     * calling thread.
      */
     public WatchOptions withExecutor(Executor value) {
         return new WatchOptions(

@@ -33,11 +33,12 @@ public interface TestCell extends AutoCloseable {
     }
 
     /**
-     * Returns the cell that all tests of this JVM share, and starts it at the first call. It lasts until the JVM ends, because frameworks
-     * keep an application running from one test class to the next. Do not close it.
+     * Returns the cell that all tests of this JVM share, starting it on first use. The cell runs until the JVM ends, because frameworks
+     * keep an application running from one test class to the next. Do not close the cell.
      *
-     * <p>The first call sets {@code properties(APPLICATION)} as system properties. From then on {@code LockService.connect()} and the
-     * Spring Boot starter use this cell, whatever the environment and the application's files say.
+     * <p>The first call copies the result of {@code properties(APPLICATION)} into the system properties. From then on
+     * {@code LockService.connect()} and the Spring Boot starter use this cell, regardless of environment variables and the application's
+     * configuration files.
      */
     static TestCell shared() {
         return SharedCell.get();
@@ -50,13 +51,16 @@ public interface TestCell extends AutoCloseable {
     LockService client(String name, Duration lease);
 
     /**
-     * Returns the properties, such as {@code lockservice.urls}, that make a program's own client connect through the simulated network
-     * {@code name}. Both {@code LockService} and the Spring Boot starter read them as system properties. In a secured cell, the name is
-     * also the principal.
+     * Returns connection properties, such as {@code lockservice.urls}, for a client that the program creates itself. That client connects
+     * through a simulated network called {@code name}. Both {@code LockService} and the Spring Boot starter read these settings from the
+     * system properties. In a secured cell, {@code name} is also the client's principal.
      */
     Map<String, String> properties(String name);
 
-    /** Returns the URLs of all replicas in the order of their ids, which begin with 1. These bypass the networks and their faults. */
+    /**
+     * Returns the URLs of all replicas in the order of their ids, which start at 1. These URLs bypass the simulated networks, so injected
+     * network faults do not affect them.
+     */
     List<String> urls();
 
     /**
@@ -80,7 +84,10 @@ public interface TestCell extends AutoCloseable {
     /** Ends the partitions and delays of the client {@code name}. */
     void heal(String name);
 
-    /** Stops the keep-alives of a {@link #client} until {@link #resume(String)}, but at most this long. The program's threads go on. */
+    /**
+     * Stops the keep-alives of a {@link #client} until {@link #resume(String)} is called or {@code atMost} has elapsed. The program's
+     * threads keep running.
+     */
     void pause(String name, Duration atMost);
 
     /** Resumes a paused client. */
@@ -92,13 +99,13 @@ public interface TestCell extends AutoCloseable {
     /** Waits until a replica leads, and returns its id. */
     int leader();
 
-    /** Kills the leader: it hands nothing over, and its connections break. Returns its id. */
+    /** Kills the leader without transferring leadership, and returns the killed replica's id. Its connections break. */
     int killLeader();
 
-    /** Stops the leader after it has handed over. Returns its id. */
+    /** Stops the leader after it has transferred leadership to another replica. Returns the stopped replica's id. */
     int stopLeader();
 
-    /** Pauses the leader for at most this long, as a garbage collection would. Returns its id. */
+    /** Freezes the leader for up to {@code atMost}, like a garbage collection pause. Returns the paused replica's id. */
     int pauseLeader(Duration atMost);
 
     /** Lets another replica lead, and returns its id. */
@@ -110,7 +117,7 @@ public interface TestCell extends AutoCloseable {
     /** Stops a replica in an orderly way, unless it is down. */
     void stop(int replica);
 
-    /** Pauses a replica until {@link #repair}, but at most this long. */
+    /** Pauses a replica until {@link #repair} is called or {@code atMost} has elapsed. */
     void pause(int replica, Duration atMost);
 
     /** Starts a replica with its data. Stops it first if it is running. */
@@ -135,7 +142,7 @@ public interface TestCell extends AutoCloseable {
 
         private Builder() {}
 
-        /** The number of replicas, 1 to 7; default 3. One starts faster, but no other can take over from it. */
+        /** The number of replicas, 1 to 7; default 3. A cell with a single replica starts faster, but cannot fail over. */
         public Builder replicas(int value) {
             replicas = value;
             return this;

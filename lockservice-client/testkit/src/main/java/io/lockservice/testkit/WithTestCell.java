@@ -10,11 +10,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Lets a test class of JUnit 5 or 6 use the {@linkplain TestCell#shared shared cell}. If a framework such as Spring starts the application
+ * Lets a JUnit 5 or 6 test class use the {@linkplain TestCell#shared shared cell}. If a framework such as Spring starts the application
  * under test, the cell starts first, and the application connects to it. Methods can have a {@link TestCell} as a parameter.
  *
- * <p>After each test, the faults end and the cell's {@linkplain TestCell#client clients} are closed. Its files stay. JUnit runs no two such
- * classes at the same time.
+ * <p>After each test, all injected faults are cleared and the cell's {@linkplain TestCell#client clients} are closed. The cell's files are
+ * kept. JUnit never runs two classes with this annotation in parallel.
  */
 @Documented
 @Inherited
