@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the members of a group to a listener until it is closed. An event of the cell only says which member may have
- * changed. The watch then reads that member and compares it with what it last reported. So nothing is reported twice, and if
- * the cell no longer has the events, the watch compares all members.
+ * Reports the members of a group to a listener until the watch is closed. An event from the cell only says which member may have changed.
+ * The watch then reads that member's state and compares it with the state last reported, so no change is reported twice. If the cell has
+ * already discarded events that the watch has not seen, the watch compares all members.
  */
 public final class MemberWatch implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(MemberWatch.class);
@@ -68,7 +68,7 @@ public final class MemberWatch implements AutoCloseable {
         return this;
     }
 
-    /** Stops the reports. Completes when no further call of the listener will start. */
+    /** Stops the watch. Once the returned future has completed, no new call to the listener starts. */
     public Future<Void> shutdown() {
         client.removeCloser(clientCloseHook);
         return loop.call(() -> {

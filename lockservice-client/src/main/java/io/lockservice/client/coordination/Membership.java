@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A program's membership in a group, at most until its session ends. Not bound to a thread. */
+/** A program's membership in a group. The membership cannot outlive its session, and is not bound to a thread. */
 public final class Membership {
     private static final System.Logger LOG = PlainLog.of(Membership.class);
 
@@ -61,8 +61,8 @@ public final class Membership {
     }
 
     /**
-     * Whether this program certainly is a member now. Judged by its own clock, without a request. Becomes false before the
-     * other members can see this one disappear, and true again if the session turns out to be alive.
+     * Whether this program is definitely still a member. The check uses the local clock and sends no request. The result becomes false
+     * before the other members can see this one disappear, and true again if the session turns out to be alive.
      */
     public boolean isMember() {
         return !ended && session.state() == Session.State.SAFE;
@@ -110,8 +110,8 @@ public final class Membership {
     }
 
     /**
-     * Leaves the group. {@link #isMember} is false from this call on. Completes when the cell has removed the member. Leaving
-     * twice is no error.
+     * Leaves the group. {@link #isMember} is false from this call on. Completes when the cell has removed the member. Calling this method
+     * again is harmless.
      */
     public Future<Void> leave() {
         ended = true;

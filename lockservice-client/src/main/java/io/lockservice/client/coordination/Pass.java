@@ -26,7 +26,7 @@ public final class Pass {
         return round;
     }
 
-    /** Whether this program is certainly still a member of the round. Judged by this program's clock, without a request. */
+    /** Whether this program is definitely still a member of the round. The check uses the local clock and sends no request. */
     public boolean isIn() {
         return memberLock.isHeld();
     }
@@ -40,8 +40,9 @@ public final class Pass {
     }
 
     /**
-     * Reports that this program has finished, and begins a wait that ends when all other members of the round have left or died. To
-     * block, call {@link Waiting#await} on it. Cancelling the wait does not undo the leaving. Leaving twice is no error.
+     * Reports that this program has finished, and begins a wait that ends when all other members of the round have left or died. To block,
+     * call {@link Waiting#await} on the result. This program leaves the round even if the wait is cancelled. Calling this method again is
+     * harmless.
      */
     public synchronized Waiting<Void> leaveAsync() {
         if (leaveWait == null) {
@@ -53,7 +54,7 @@ public final class Pass {
     /**
      * Leaves the round, and returns without waiting for the other members.
      *
-     * @deprecated the name looks as if it blocks; use {@link #leaveAsync()}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #leaveAsync()}
      */
     @Deprecated
     public Waiting<Void> leave() {

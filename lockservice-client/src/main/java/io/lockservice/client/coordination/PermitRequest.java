@@ -47,7 +47,7 @@ public final class PermitRequest extends PendingLock {
 
     /**
      * The locks requested so far, for a place in the queue or for a permit. They are cancelled or released when this request ends. The
-     * permit that the caller gets is removed from the list first.
+     * permit that is handed to the caller is removed from this list beforehand, so that it stays held.
      */
     private final List<LockRequest> lockRequests = new ArrayList<>();
 
@@ -105,8 +105,8 @@ public final class PermitRequest extends PendingLock {
     }
 
     /**
-     * Tries to take a permit by locking the node {@code slot}. The result is false if the slot is not available, so that the caller should
-     * try another. It is true if this request got the permit, or has ended anyway.
+     * Tries to take a permit by locking the node {@code slot}. The result says whether the caller can stop trying slots: true if this
+     * request got the permit or has already ended, false if this slot is unavailable.
      */
     Future<Boolean> tryTakeSlot(String slot) {
         if (hasEnded || !semaphoreUse().claim(slot)) {
@@ -133,8 +133,9 @@ public final class PermitRequest extends PendingLock {
     }
 
     /**
-     * Called when no permit is available to this request. A request with a wait time joins the queue. A {@code tryAcquire} fails: at once
-     * if {@code free} is 0, and otherwise once it has tried for {@link #TRY_ACQUIRE_RETRY_LIMIT_MS}.
+     * Called when no permit is available to this request. A request with a wait time joins the queue. A {@code tryAcquire} fails at once if
+     * {@code free} is 0. Otherwise it keeps trying for up to {@link #TRY_ACQUIRE_RETRY_LIMIT_MS}, because a permit may be left over after
+     * the earlier requests are served.
      *
      * @param free the number of permits that nobody holds, but that earlier requests are waiting for
      */
@@ -187,7 +188,8 @@ public final class PermitRequest extends PendingLock {
 
     private void onWaitTimeout() {
         Future<List<Reply.Holder>> holders = semaphoreUse().holders();
-        // Ask for the holders only briefly, because the caller's wait is over even if the cell does not respond.
+        // Use a short timeout: the holders are needed only for the exception. The caller's wait time is already up, so
+        // the request must fail promptly even if the cell does not respond.
         loop.within(HOLDERS_QUERY_TIMEOUT_MS, holders)
                 .onComplete(ignored -> fail(
                         holders.succeeded()
@@ -216,8 +218,8 @@ public final class PermitRequest extends PendingLock {
     }
 
     /**
-     * Completes this request with the permit. When the permit is released or lost, its slot becomes available to the session's other
-     * requests.
+     * Completes this request with the permit. When the permit is released or lost, its slot (the node whose lock represents the permit)
+     * becomes available to the session's other requests.
      */
     private void deliverPermit(HeldLock permit) {
         SemaphoreUse currentUse = semaphoreUse();
@@ -259,7 +261,7 @@ public final class PermitRequest extends PendingLock {
                 .mapEmpty();
     }
 
-    /** The condition that a permit is free and could be taken. The request waits for it while it is first in the queue. */
+    /** The condition that the request at the head of the queue waits for. Each check tries to take a free permit. */
     private final class FreeSlotCondition implements Waiting.Condition<Void> {
         private boolean areAllPermitsHeld;
 

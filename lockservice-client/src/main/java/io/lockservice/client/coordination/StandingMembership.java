@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a program in a group until it is closed. If the membership is lost, it joins again and gets a larger token. The listener is told of
- * each loss and each join.
+ * Keeps a program in a group until {@link #close()} is called. If the membership is lost, the program rejoins automatically and gets a
+ * larger token. The listener is notified of each loss and each join.
  */
 public final class StandingMembership implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(StandingMembership.class);
@@ -37,7 +37,10 @@ public final class StandingMembership implements AutoCloseable {
     private boolean closed;
     private int failures;
 
-    /** Is told when the program joins the group or loses its membership. It runs on the client's event loop, so it must not block. */
+    /**
+     * Receives a callback when the program joins the group or loses its membership. The callbacks run on the client's event loop, so they
+     * must not block.
+     */
     public interface Listener {
         /** The program is in the group, for the first time or again. */
         void joined(Membership membership);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cancellable wait for a condition in the cell, such as the opening of a barrier. It continues across leader changes and outages. It ends
- * with a result, by {@link #cancel()}, with its session, or if the cell refuses a request for good.
+ * when the condition is met, {@link #cancel()} is called, its session ends, or a request to the cell fails with a permanent error.
  *
  * @param <T> the result
  */
@@ -90,9 +90,9 @@ public final class Waiting<T> {
     }
 
     /**
-     * Returns the result.
+     * Returns a future for the result.
      *
-     * @return fails with {@link CancellationException} after {@link #cancel}, otherwise with a
+     * @return the future. It fails with {@link CancellationException} if {@link #cancel} ends the wait; any other failure is a
      *     {@link io.lockservice.client.LockServiceException}
      */
     public Future<T> future() {
@@ -100,10 +100,10 @@ public final class Waiting<T> {
     }
 
     /**
-     * Blocks an ordinary or a virtual thread until there is a result. Fails like {@link #future}. If the thread is interrupted,
-     * the wait is cancelled.
+     * Blocks the calling platform or virtual thread until there is a result. Fails like {@link #future}. If the thread is interrupted, the
+     * wait is cancelled.
      *
-     * @throws IllegalStateException on a thread of Vert.x, which must not wait; the wait is cancelled
+     * @throws IllegalStateException if called on a Vert.x thread, which must not block; the wait is then cancelled
      */
     public T await() throws InterruptedException {
         return new Pending<>(future, this::cancel).await();

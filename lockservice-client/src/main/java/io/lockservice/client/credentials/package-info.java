@@ -1,7 +1,7 @@
 /**
  * Loads a client's trusted CAs, certificate and token from files, and reloads them when the files change.
  *
- * <p>Not for programs: this package may change in every version.
+ * <p>This package is internal, and may change in any release.
  */
 @NullMarked
 package io.lockservice.client.credentials;

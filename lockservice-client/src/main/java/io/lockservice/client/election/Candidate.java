@@ -15,13 +15,13 @@ public interface Candidate {
     void elected(Leadership leadership) throws Exception;
 
     /**
-     * Called when this program must stop leading: once for each call of {@link #elected}, after that has returned.
+     * Called when this program must stop leading. Runs once for each call to {@link #elected}, after {@code elected} has returned.
      *
-     * <p>Unless the lock was already lost, the leadership ends at least the {@linkplain ElectionOptions#stopMarginMs stop margin} before
-     * the lease expires, so that this method has time to stop the work. Other candidates can then get the lock only after this method has
-     * returned or the lease has ended.
+     * <p>Unless the lock was already lost, the leadership ends while the lease still has at least the
+     * {@linkplain ElectionOptions#stopMarginMs stop margin} left, so that this method has time to stop the work. Other candidates can then
+     * get the lock only after this method has returned or the lease has ended.
      *
-     * @throws Exception is logged, and the lock is released anyway
+     * @throws Exception if stopping fails. The exception is logged, and the lock is released anyway
      */
     void revoked() throws Exception;
 }

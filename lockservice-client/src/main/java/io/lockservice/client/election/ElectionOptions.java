@@ -10,8 +10,8 @@ import io.lockservice.client.time.Lease;
  *
  * @param session options of the sessions that the election opens
  * @param note text that others see while this program leads, such as its address; up to 256 characters
- * @param stopMarginMs how long before the end of the lease the leader has to stop; 0 for a sixth of the lease, at most
- *     1 s
+ * @param stopMarginMs how long before the end of the lease the leader has to stop. 0 selects the default: a sixth of the lease or 1 s,
+ *     whichever is shorter
  */
 public record ElectionOptions(SessionOptions session, String note, long stopMarginMs) {
     /** Checks the values. */

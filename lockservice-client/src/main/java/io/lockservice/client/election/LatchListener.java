@@ -13,7 +13,8 @@ public interface LatchListener {
     void isLeader(Leadership leadership);
 
     /**
-     * This program no longer leads. Called once for each call of {@link #isLeader}, at the time of {@link Candidate#revoked}.
+     * Called when this program no longer leads, once for each call to {@link #isLeader}. The timing guarantees of {@link Candidate#revoked}
+     * apply here too.
      */
     void notLeader();
 }

@@ -28,13 +28,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidacy that lasts until it is closed. The program that holds the lock of the election's node leads (Burrows, sections 2.1 and 2.4).
- * When a leadership ends, the program becomes a candidate again, with a new session if the old one has expired. A new leadership is always
- * a new {@link Leadership} object.
+ * Keeps this program a candidate in an election until {@link #close()} is called. The leader is the program that holds the lock on the
+ * election's node (Burrows, sections 2.1 and 2.4). When a leadership ends, the program becomes a candidate again, with a new session if the
+ * old one has expired. A new leadership is always a new {@link Leadership} object.
  *
  * <p>The order is always the same: elected, revoked, lock released, candidate again at the end of the queue. Each leadership has a larger
- * token than the ones before. If the session is not renewed in time, the leadership ends before the lease does, by the
- * {@linkplain ElectionOptions#stopMarginMs stop margin}.
+ * token than the ones before. If the session is not renewed in time, the leadership ends when only the
+ * {@linkplain ElectionOptions#stopMarginMs stop margin} is left of the lease.
  *
  * <p>{@code resign()} and {@code close()} free the lock with one write, and without a lock-delay.
  *
@@ -49,10 +49,10 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>QUEUED</td><td>the session expires; or the lock comes too late, and is released</td><td>OPENING_SESSION</td></tr>
  * <tr><td>LEADING</td><td>resigned, lock lost, or the stop margin is reached</td><td>STOPPING</td></tr>
  * <tr><td>LEADING, STOPPING</td><td>the leader's work throws</td><td>STOPPING_AFTER_FAILURE</td></tr>
- * <tr><td>STOPPING</td><td>the candidate has stopped, and the release has ended</td><td>OPENING_SESSION</td></tr>
- * <tr><td>STOPPING_AFTER_FAILURE</td><td>the candidate has stopped, and the release has ended</td><td>BACKING_OFF</td></tr>
+ * <tr><td>STOPPING</td><td>the candidate has stopped, and the release attempt has finished</td><td>OPENING_SESSION</td></tr>
+ * <tr><td>STOPPING_AFTER_FAILURE</td><td>the candidate has stopped, and the release attempt has finished</td><td>BACKING_OFF</td></tr>
  * <tr><td>BACKING_OFF</td><td>the pause is over</td><td>OPENING_SESSION</td></tr>
- * <tr><td>any</td><td>the election, its client or a session of the program is closed; the candidate exits</td><td>CLOSED</td></tr>
+ * <tr><td>any</td><td>the election, its client or a supplied session is closed; the candidate exits the JVM</td><td>CLOSED</td></tr>
  * </table>
  */
 public final class LeaderElection implements AutoCloseable {
@@ -106,13 +106,13 @@ public final class LeaderElection implements AutoCloseable {
         this.sessions = new SessionKeeper(client, options.session(), new SessionWatcher());
     }
 
-    /** Makes this program a candidate for the node {@code name}, with the election's own sessions and default options. */
+    /** Makes this program a candidate for the node {@code name}, with default options. The election opens sessions as needed. */
     public static LeaderElection candidate(LockServiceClient client, String name, Candidate candidate) {
         return candidate(client, name, candidate, ElectionOptions.unnamed(name));
     }
 
     /**
-     * Makes this program a candidate, with the election's own sessions.
+     * Makes this program a candidate for the node {@code name}. The election opens sessions as needed.
      *
      * @throws IllegalArgumentException if {@code name} is not a valid name of a node
      * @throws IllegalStateException if {@code client} is closed
@@ -186,8 +186,8 @@ public final class LeaderElection implements AutoCloseable {
      */
     public Future<Void> shutdown() {
         boolean isCallback = UserCode.isCaller();
-        // If a callback calls this while the election is already closing, succeed at once. The closing waits for the
-        // candidate's callback, so waiting here would deadlock.
+        // If a callback calls this while the election is already closing, succeed at once. The shutdown waits for the
+        // candidate's callback to return, so a callback that waited for the shutdown would deadlock.
         return loop.call(() -> state == State.CLOSED && isCallback ? Future.succeededFuture() : closeOnLoop());
     }
 
@@ -214,8 +214,8 @@ public final class LeaderElection implements AutoCloseable {
         Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
         Future.join(stopped, leftQueue, sessionClosed).<Void>mapEmpty().onComplete(result -> {
             callbacks.shutdown();
-            // Remove the close hook only now: it makes a closing client wait for the leader to stop before the lock is
-            // released.
+            // Remove the close hook last. If the client is closed during this shutdown, the hook makes the client wait,
+            // so that the lock is not released before the leader has stopped.
             client.removeCloser(clientCloseHook);
             closeResult.handle(result);
         });

@@ -49,7 +49,8 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * A latch for the election of the node {@code name}, with its own sessions. It takes part after {@link #start()}.
+     * Creates a latch for the election on the node {@code name}. The latch joins the election when {@link #start()} is called, and opens
+     * sessions as needed.
      *
      * @throws IllegalArgumentException if {@code name} is not a valid name of a node
      */
@@ -72,8 +73,8 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Adds a listener for later leaderships. It is not called for a leadership that has already begun. It may block. Without a
-     * listener, the latch needs no thread and hands over a little sooner.
+     * Adds a listener, which is notified of future leaderships but not of one that has already begun. The listener may block. A latch
+     * without listeners needs no thread, and hands over leadership slightly faster.
      */
     public void addListener(LatchListener listener) {
         listeners.add(listener);
@@ -118,7 +119,7 @@ public final class LeaderLatch implements AutoCloseable {
     /**
      * Returns a future for the leadership, without blocking.
      *
-     * @deprecated the name looks as if it blocks; use {@link #awaitLeadership()} to block, or {@link #whenLeader()}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #awaitLeadership()} to block, or {@link #whenLeader()}
      */
     @Deprecated
     public Future<Leadership> await() {
@@ -280,8 +281,8 @@ public final class LeaderLatch implements AutoCloseable {
     /**
      * If the latch has no listeners, {@linkplain #publishLeadership publishes} the leadership at once and returns true.
      *
-     * <p>Otherwise returns false, and the listeners' thread publishes it just before it calls {@link LatchListener#isLeader}. If it were
-     * published earlier, the program could see a leadership for which {@link LatchListener#notLeader} is never called.
+     * <p>Otherwise returns false, and the listeners' thread publishes the leadership just before calling {@link LatchListener#isLeader}.
+     * Publishing any earlier could let the program see a leadership for which {@link LatchListener#notLeader} is never called.
      */
     private boolean publishIfNoListeners(Leadership newLeadership) {
         boolean hasNone = listeners.copy().isEmpty();

@@ -17,13 +17,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which lock a request to an HTTP server needs, and checks the {@code Lockservice-Sequencer} header that proves it. A
- * request is refused
+ * Decides which lock a request to an HTTP server needs, and checks the {@code Lockservice-Sequencer} header, with which the sender shows
+ * that it holds that lock. A request is refused
  *
  * <ul>
  *   <li>with {@code 400 bad-request} if the header is missing, repeated, or not a sequencer;
- *   <li>with {@code 412 sequencer-invalid}, as by the cell, if the sequencer belongs to another lock or a shared hold, if
- *       its token is smaller than one seen before, or if {@linkplain #confirmedBy the cell} says that it is no longer valid;
+ *   <li>with {@code 412 sequencer-invalid} (the same error that the cell uses) if the sequencer belongs to another lock or a shared hold,
+ *       if its token is smaller than one seen before, or if {@linkplain #confirmedBy the cell} says that it is no longer valid;
  *   <li>with {@code 503} if the cell should confirm the sequencer but did not respond ({@code no-leader}), or if the token
  *       could not be saved ({@code overloaded}). The request had no effect.
  * </ul>
@@ -54,8 +54,9 @@ public final class FencingPolicy {
     @FunctionalInterface
     public interface Locks {
         /**
-         * Returns the full name of the lock, with the cell's real name, as in {@code /ls/local/app/primary}, or null if the
-         * request needs no lock. Use a limited set of names: the guard never forgets one.
+         * Returns the full name of the lock that the request needs, such as {@code /ls/prod/app/primary}, or null if it needs none. Use the
+         * cell's real name, because the alias {@code local} is not resolved here. Keep the number of distinct names bounded, because the
+         * {@link TokenGuard} remembers each one forever.
          *
          * @param method the HTTP method in capitals
          * @param path the path as sent, not decoded, without the query
@@ -75,8 +76,8 @@ public final class FencingPolicy {
     }
 
     /**
-     * Returns the same policy, with every sequencer also confirmed by the cell ({@code POST /v1/sequencers/check}). This
-     * refuses a former holder even before the lock has a new one, and keeps forged sequencers away from the guard. The guard is
+     * Returns a copy of this policy that also asks the cell to confirm every sequencer ({@code POST /v1/sequencers/check}). This refuses a
+     * former holder even before the lock has a new holder, and keeps the {@link TokenGuard} from recording forged tokens. The guard is
      * still needed, because the lock can be lost between the cell's answer and the write.
      */
     public FencingPolicy confirmedBy(LockServiceClient client) {

@@ -81,8 +81,8 @@ public final class JdkSequencerFilter extends Filter {
 
     private static void refuse(HttpExchange exchange, ProblemDetails refusal) throws IOException {
         try (exchange) {
-            // If most of the body is unread when the exchange closes, the connection is reset and the client may
-            // miss the response.
+            // Drain the request body so that the client receives the response. Closing the exchange with most of the
+            // body unread would reset the connection.
             discardBody(exchange.getRequestBody());
             byte[] body = refusal.body().getBytes();
             exchange.getResponseHeaders().set("Content-Type", ProblemDetails.MEDIA_TYPE);

@@ -29,14 +29,14 @@ public final class TokenGuard {
         saved.forEach((resource, token) -> largestTokens.put(resource, new LargestToken(token)));
     }
 
-    /** Creates a guard that forgets all tokens when the process ends. For resources whose data is lost then, too. */
+    /** Creates a guard that forgets all tokens when the process ends. Use it for resources whose data does not survive a restart either. */
     public static TokenGuard inMemory() {
         return new TokenGuard(new NoOpStore(), Map.of());
     }
 
     /**
-     * Creates a guard that starts with the tokens in {@code store}. Never use one store for two guards: neither would know the
-     * tokens that the other has seen, and it would admit former holders.
+     * Creates a guard that starts with the tokens in {@code store}. Never use one store for two guards: neither would know the tokens that
+     * the other has seen, so both could admit former lock holders.
      *
      * @throws IOException if the store cannot be read, or if a {@link FileTokenStore} already has a guard. Do not serve
      *     requests without the guard
@@ -160,7 +160,8 @@ public final class TokenGuard {
     }
 
     /**
-     * The largest token of one resource. {@code savedToken} is in the store and survives a restart; {@code seenToken} may be larger. Both only
+     * The largest token of one resource. {@code savedToken} is in the store and survives a restart; {@code seenToken} may be larger. Both
+     * only
      * increase, under the write lock.
      */
     private static final class LargestToken {

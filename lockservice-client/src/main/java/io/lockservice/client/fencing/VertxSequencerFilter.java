@@ -15,7 +15,7 @@ import java.util.Optional;
  * are passed on at once. The filter never blocks the event loop: it pauses the request while the cell confirms the sequencer or
  * a token is saved, and then calls the next handler on the same context.
  *
- * <p>{@link #sequencer} gives the handler access to the token, for storage that compares it itself.
+ * <p>If your storage checks fencing tokens itself, the next handler can get the request's token from {@link #sequencer}.
  */
 public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
     private final FencingPolicy policy;

@@ -38,11 +38,14 @@ public final class LockServiceNameResolverProvider extends NameResolverProvider 
         this.registry = registry;
     }
 
-    /** Creates a provider. Close the channels before {@code registry}, or they keep the instances last known. */
+    /**
+     * Creates a provider. Close the gRPC channels before you close {@code registry}; otherwise they keep using the last known list of
+     * service instances.
+     */
     public static LockServiceNameResolverProvider of(NameRegistry registry) {
         return Libraries.GRPC.start(() -> {
-            // Load the newest gRPC class that the resolver needs, so that an old gRPC fails here and not at the first
-            // call.
+            // Load StatusOr, so that a gRPC version that is too old fails here rather than at the first call. Of the
+            // classes that the resolver needs, StatusOr is the most recent addition to gRPC.
             StatusOr.fromValue(List.of());
             return new LockServiceNameResolverProvider(registry);
         });

@@ -70,7 +70,7 @@ public final class History {
         return requestRollbackPlan(name, to, unchangedSince);
     }
 
-    /** Drops all earlier versions of a file for good. Its current content stays. Needs the right {@code change}. */
+    /** Drops all earlier versions of a file for good. Its current content stays. Requires the {@code change} permission. */
     public Pending<Void> erase(String name) {
         return send(HistoryApi.eraseHistory(checkedName(name)));
     }
@@ -82,7 +82,7 @@ public final class History {
     }
 
     /**
-     * Sets how much history each file at and below {@code name} keeps. Needs the right {@code change}.
+     * Sets how much history each file at and below {@code name} keeps. Requires the {@code change} permission.
      *
      * @param versions how many earlier versions; 0 keeps none
      * @param keep how long a version stays after it was replaced; zero for no limit
@@ -129,7 +129,10 @@ public final class History {
                 sent::cancel);
     }
 
-    /** Rejects a name that does not start with {@code /ls/}, because its URL could match another route. The cell checks the rest. */
+    /**
+     * Rejects a name that does not start with {@code /ls/}, because the URL built from such a name could match a different HTTP route. All
+     * other validation is left to the cell.
+     */
     private static String checkedName(String name) {
         return name.startsWith("/ls/") ? name : Checked.nodeName("a history", name);
     }

@@ -48,7 +48,7 @@ public final class Rollback {
                 .toList();
     }
 
-    /** The number of all nodes that are created, updated or deleted. */
+    /** The total number of nodes that the rollback creates, updates or deletes. */
     public int count() {
         return plan.count();
     }

@@ -1,6 +1,6 @@
 /**
- * Helpers that all parts of the client share, to classify, retry and log failures, and to wait while closing. Not for programs: this
- * package and those below it may change in every version.
+ * Helpers that all parts of the client share, to classify, retry and log failures, and to wait while closing. This package and its
+ * subpackages are internal, and may change in any release.
  */
 @NullMarked
 package io.lockservice.client.internal;

@@ -65,7 +65,7 @@ public final class DistributedLock {
     /**
      * Starts to acquire the lock, and returns without waiting for it.
      *
-     * @deprecated the name looks as if it blocks; use {@link #acquireAsync(String, LockOptions)}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync(String, LockOptions)}
      */
     @Deprecated
     public Future<HeldLock> acquire(String name, LockOptions options) {
@@ -84,7 +84,7 @@ public final class DistributedLock {
     /**
      * Starts an attempt to acquire a free lock, and returns without waiting for the result.
      *
-     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(String, LockOptions)}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync(String, LockOptions)}
      */
     @Deprecated
     public Future<HeldLock> tryAcquire(String name, LockOptions options) {
@@ -116,10 +116,10 @@ public final class DistributedLock {
      * ones meanwhile. The wait time in {@code options} is for all locks together.
      *
      * <p>Because of that order, two such calls never cause a deadlock, unless {@link LockOptions#withActor} gives concurrent calls the same
-     * actor.
+     * actor, which makes deadlock detection treat them as one task.
      *
      * @return the locks once all are held. Fails as {@link LockRequest#held()} does, and with {@code lock-lost} if an earlier lock is lost
-     *     during the wait. After a failure or a cancellation, the client releases what it had got
+     *     during the wait. After a failure or a cancellation, the client releases the locks acquired so far
      */
     public Pending<HeldLocks> acquireAllAsync(Collection<String> names, LockOptions options) {
         try {
@@ -132,7 +132,7 @@ public final class DistributedLock {
     /**
      * Starts to acquire all these locks, and returns without waiting for them.
      *
-     * @deprecated the name looks as if it blocks; use {@link #acquireAllAsync(Collection, LockOptions)}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAllAsync(Collection, LockOptions)}
      */
     @Deprecated
     public Pending<HeldLocks> acquireAll(Collection<String> names, LockOptions options) {
@@ -140,7 +140,8 @@ public final class DistributedLock {
     }
 
     /**
-     * Acquires up to 128 exclusive locks in one revision if all are free, and else none. This is a transaction of {@link LockSteps}.
+     * Acquires up to 128 exclusive locks atomically, in one revision. If any of them is not free, none is acquired. The call is a single
+     * transaction built from {@link LockSteps}.
      *
      * @return the locks. Fails with {@link io.lockservice.client.LockHeldException} if one is not free
      */
@@ -161,7 +162,7 @@ public final class DistributedLock {
     /**
      * Starts an attempt to acquire all these locks, and returns without waiting for the result.
      *
-     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAllAsync(Collection)}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAllAsync(Collection)}
      */
     @Deprecated
     public Pending<HeldLocks> tryAcquireAll(Collection<String> names) {
@@ -169,8 +170,8 @@ public final class DistributedLock {
     }
 
     /**
-     * Blocks until the lock is held. For deadlock detection, the calling thread counts as the {@linkplain LockOptions#withActor actor}
-     * unless {@code options} name one.
+     * Blocks until the lock is held. Deadlock detection attributes the request to the calling thread, unless {@code options} name the
+     * requesting task with {@link LockOptions#withActor}.
      */
     HeldLock acquireBlocking(String name, LockOptions options) throws InterruptedException {
         return options.actor().isEmpty()

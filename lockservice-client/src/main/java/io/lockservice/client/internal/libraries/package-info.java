@@ -1,4 +1,4 @@
-/** Checks that the versions of Vert.x, Netty and Jackson on an application's class path fit the client. Not for programs. */
+/** Checks that the versions of Vert.x, Netty and Jackson on an application's class path fit the client. This package is internal. */
 @NullMarked
 package io.lockservice.client.internal.libraries;
 

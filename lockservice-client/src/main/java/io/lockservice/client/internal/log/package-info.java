@@ -1,4 +1,4 @@
-/** Writes the client's log messages. Not for programs. */
+/** Writes the client's log messages. This package is internal. */
 @NullMarked
 package io.lockservice.client.internal.log;
 

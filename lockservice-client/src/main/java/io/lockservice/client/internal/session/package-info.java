@@ -1,4 +1,4 @@
-/** Opens a new session whenever the old one ends, for recipes that outlive their sessions. Not for programs. */
+/** Opens a new session whenever the old one ends, for recipes that outlive their sessions. This package is internal. */
 @NullMarked
 package io.lockservice.client.internal.session;
 
