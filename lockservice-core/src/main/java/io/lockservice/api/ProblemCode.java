@@ -241,7 +241,7 @@ public enum ProblemCode {
          */
         BEFORE_REPLICATION,
 
-        /** The outcome is unknown: even the attempt that got this problem may be executed. */
+        /** The outcome is unknown: the attempt that failed with this problem may have been executed, or may still be. */
         UNDECIDED
     }
 
@@ -279,7 +279,7 @@ public enum ProblemCode {
         return whereDecided == Decided.BEFORE_REPLICATION;
     }
 
-    /** Whether the call may be executed although it got this problem. */
+    /** Whether a call that failed with this problem may nevertheless have been executed, or may still be. */
     public boolean mayHaveRun() {
         return whereDecided == Decided.UNDECIDED;
     }

@@ -15,7 +15,7 @@ public final class ProblemException extends RuntimeException {
         this.problem = problem;
     }
 
-    /** An exception with a problem without additional data. */
+    /** Creates an exception whose problem has only a code and a detail message. */
     public ProblemException(ProblemCode code, String detail) {
         this(new Problem(code, detail));
     }

@@ -42,7 +42,7 @@ public sealed interface Reply {
      * The basic data of a session, without its locks, nodes and handles.
      *
      * @param remainingMs -1 if the answering replica does not know it
-     * @param principal who opened it; null if that was anonymous, or if the cell has not recorded it
+     * @param principal who opened the session; null if the session is anonymous, or if the cell did not record the principal
      */
     record SessionSummary(
             String session,
@@ -176,7 +176,7 @@ public sealed interface Reply {
 
     /**
      * A page of locks. {@code next} is the cursor for the next page, and null on the last page. The cursor of an empty page must not be
-     * passed to a client, because it can be the name of a lock that the client has no permission to read.
+     * passed to a client, because it names the last lock that the listing skipped, which the client may lack permission to read.
      */
     record LockPage(List<LockState> locks, @Nullable String next) implements Reply {}
 
@@ -199,7 +199,7 @@ public sealed interface Reply {
             Stat stat, List<Stat> children, @Nullable String next) implements Reply {}
 
     /**
-     * A page of the descendants of the node that {@code stat} describes. It may be empty although more follow.
+     * A page of the descendants of the node that {@code stat} describes. A page may be empty even if more pages follow.
      *
      * @param next the last name that this page has examined, relative to that node; null on the last page
      */
@@ -215,7 +215,7 @@ public sealed interface Reply {
     record Descendant(Stat stat, boolean readable, @Nullable Content content) {}
 
     /**
-     * A page of the versions of files, the newest first. It may be empty although more follow.
+     * A page of the versions of files, the newest first. A page may be empty even if more pages follow.
      *
      * @param rule the history rule that applies to the name; null if there is none
      * @param next where the next page begins; null on the last page
@@ -239,8 +239,8 @@ public sealed interface Reply {
      *
      * @param steps up to 1,000, in the order in which they must be done. Steps with {@link RollbackStep.Action#KEEP} come last
      * @param inFirst how many of the steps are in the first transaction. Only these steps include file contents
-     * @param changes the number of all steps, except those with {@code KEEP}
-     * @param transactions how many transactions all steps need
+     * @param changes the number of steps in the whole plan, even beyond the first 1,000, not counting {@code KEEP} steps
+     * @param transactions how many transactions the whole plan needs
      */
     record RollbackPlan(List<RollbackStep> steps, int inFirst, int changes, int transactions) implements Reply {}
 
@@ -311,8 +311,8 @@ public sealed interface Reply {
         public static final String PRINCIPAL = "principal";
 
         /**
-         * The {@code kind} of an entry for a principal that is identified only by its hash. The entry's {@code name} is what
-         * {@link SessionOwner#endFor} returns for that principal.
+         * The {@code kind} of an entry for a principal that is identified only by a hash of its name. The entry's {@code name} is the
+         * suffix of that principal's session ids: a dash and the hash (see {@link SessionOwner#endFor}).
          */
         public static final String OWNER = "owner";
 
@@ -423,15 +423,15 @@ public sealed interface Reply {
      * The connection from one replica to another.
      *
      * @param from the sender
-     * @param isHeard whether its messages arrive
-     * @param roundTripMs the last round trip, or -1 unless both replicas hear each other
+     * @param isHeard whether the sender's messages arrive
+     * @param roundTripMs the latest round-trip time if messages arrive in both directions; otherwise -1
      */
     record Link(int from, boolean isHeard, int roundTripMs) {}
 
     /**
      * The cluster version, which determines the features that a cell uses, and the versions of its members.
      *
-     * @param level the cluster version, which every member was known to run. It never falls
+     * @param level the cluster version. It rises to a version only once every member is known to support that version, and never decreases
      * @param oldestVersion the oldest version that a member may run
      * @param heldBack why the cell does not yet use all features that the answering replica supports; empty if it uses them all
      * @param members ascending by id
@@ -444,7 +444,7 @@ public sealed interface Reply {
      *
      * @param id the replica
      * @param version the protocol version of its last message, or 0 if it has sent none since the answering replica started
-     * @param refusal why the cell refuses it; empty if the cell does not
+     * @param refusal why the cell rejects this replica's version; empty if the version is accepted
      */
     record MemberVersion(int id, int version, String refusal) {}
 
@@ -454,7 +454,7 @@ public sealed interface Reply {
      * @param id the replica
      * @param host where clients and other replicas reach it
      * @param http port of its HTTP API
-     * @param incarnation identifies its data; changes if it loses them, and is 0 until it has first made contact
+     * @param incarnation identifies the replica's stored data, and changes if that data is lost; 0 until the replica first makes contact
      * @param role leader, follower or learner
      * @param reachable whether it was heard from recently; a follower knows this only of itself and the leader
      * @param chosenSlot the slot up to which it knows all chosen values, or -1 if unknown

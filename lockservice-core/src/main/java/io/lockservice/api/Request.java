@@ -96,7 +96,8 @@ public sealed interface Request {
     }
 
     /**
-     * Whether this request, or a part of it, uses a {@link Ledger} or a {@link Guard.Turn}. Replicas of earlier releases support neither.
+     * Whether this request, or a part of it, uses a node's ZooKeeper metadata ({@link Ledger}) or a session's sequence number
+     * ({@link Guard.Turn}). Replicas of earlier releases support neither.
      */
     default boolean needsLedgers() {
         return this instanceof Edit
@@ -112,7 +113,7 @@ public sealed interface Request {
     }
 
     /**
-     * A request that changes the cell's members, leader or cluster version. The leader executes it itself, outside the replicated state
+     * A request that changes the cell's members, leader or cluster version. The leader executes it directly, outside the replicated state
      * machine.
      */
     sealed interface Administer extends Request permits AddReplica, RemoveReplica, MoveLeader, FinishUpgrade {}
@@ -154,7 +155,10 @@ public sealed interface Request {
      */
     record OpenSession(String session, String client, long leaseMs, Map<String, String> metadata, boolean caches)
             implements Write {
-        /** Maximum lease of a session that caches, in milliseconds. A write may have to wait for that long. */
+        /**
+         * Maximum lease of a session that caches, in milliseconds. If such a session does not acknowledge a cache invalidation, the write
+         * that caused the invalidation may have to wait until the lease expires.
+         */
         public static final long MAX_CACHING_LEASE_MS = 60_000;
 
         /** Maximum length of a client's name in characters. */
@@ -233,7 +237,7 @@ public sealed interface Request {
      * @param keepPlace whether the queue entry stays when the wait ends
      * @param create what to do if the node does not exist
      * @param note shown to others; may be empty
-     * @param lockDelayMs how long nobody gets the lock if the session expires while it holds it (Burrows, section 2.4)
+     * @param lockDelayMs how long the lock stays unavailable if the session expires while holding it (Burrows, section 2.4)
      * @param reclaim the sequencer of a hold that ended when its session expired, or null. It lets a session with the same client name
      *     reacquire the lock without waiting for the lock-delay to end
      */
@@ -347,7 +351,7 @@ public sealed interface Request {
         /** The placeholder at the end of a sequential name. The cell replaces it with a number of the same length. */
         public static final String NUMBER = "0000000000";
 
-        /** When the cell deletes a file. */
+        /** Determines whether and when the cell deletes a file automatically. */
         public enum Lifetime {
             /** The cell never deletes the file by itself. */
             PERMANENT,
@@ -408,8 +412,9 @@ public sealed interface Request {
      * Makes the cell's revision at least {@code revision}, so that zxids keep growing after a migration from ZooKeeper. The caller needs
      * the right to write {@code name}.
      *
-     * <p>Only the server's ZooKeeper port sends this request. A cell that is restored from a backup starts at a revision computed from the
-     * clock, which must exceed all earlier revisions. So the port rejects a {@code revision} that comes close to that value.
+     * <p>Only the server's ZooKeeper port sends this request. The port accepts a {@code revision} only if it is safely below the revision
+     * at which a cell restored from a backup would start now. That starting revision is computed from the clock, and must exceed all
+     * earlier revisions.
      */
     record RaiseRevision(Name name, long revision) implements Write, OfNode {}
 
@@ -471,15 +476,16 @@ public sealed interface Request {
     record TestAcl(Name name, String principal, @Nullable String acl) implements Read {}
 
     /**
-     * Sets the names of a node's ACLs (Burrows, section 2.3). ACL {@code x} is the file {@code /ls/<cell>/acl/x}, one principal a line;
-     * null allows everybody.
+     * Sets the names of a node's ACLs (Burrows, section 2.3). ACL {@code x} is the file {@code /ls/<cell>/acl/x}, which lists one principal
+     * per line. A null ACL name allows everybody.
      *
      * @param name the node
      * @param read who may read it
      * @param write who may write it and acquire its lock, in either mode
      * @param change who may change the names of the ACLs
      * @param aclGeneration the ACL generation that the node must have, or null for any
-     * @param recursive whether to set all nodes below it too, except those under an {@linkplain SetAclRule ACL rule} of their own
+     * @param recursive whether to set the ACLs of all its descendants too, except those under an {@linkplain SetAclRule ACL rule} of their
+     *     own
      */
     record SetAcl(
             Name name,
@@ -519,8 +525,8 @@ public sealed interface Request {
     record RemoveAclRule(Name name) implements Govern {}
 
     /**
-     * Reads a page of the cell's {@linkplain SetAclRule ACL rules}, ACL assignments and ACL files. {@code after} is the end of the previous
-     * page, or null. Only for operators.
+     * Reads a page of the cell's {@linkplain SetAclRule ACL rules}, ACL assignments and ACL files. {@code after} is the previous page's
+     * {@code next} cursor, or null for the first page. Only for operators.
      */
     record CheckAcls(@Nullable Name after) implements Read {}
 
@@ -628,19 +634,20 @@ public sealed interface Request {
         record Epoch(long epoch) implements Guard {}
 
         /**
-         * A guard that checks and advances a per-session sequence number, called the turn, which starts at 0. If all guards of the
-         * transaction hold, the turn becomes {@code next}, even if an operation then fails.
+         * A guard (a transaction's precondition) that checks and advances a per-session sequence number, called the turn, which starts at
+         * 0. If all guards of the transaction hold, the turn becomes {@code next}, even if an operation then fails.
          *
-         * <p>A client uses it to keep pipelined transactions in order, and to fence out those of its earlier connection.
+         * <p>A client uses the turn to keep pipelined transactions in order, and to fence off transactions sent over an earlier connection.
          *
-         * @param from the guard holds if the session's turn is at least this, and less than {@code next}. With null it always holds
+         * @param from the guard holds if the session's turn is at least {@code from} and less than {@code next}. If {@code from} is null,
+         *     the guard always holds
          */
         record Turn(@Nullable Long from, long next) implements Guard {}
     }
 
     /**
-     * An operation of a transaction that fails unless a node exists and its {@link Ledger} is as expected. Unlike a guard, it sees what the
-     * operations before it have done.
+     * A transaction operation that fails unless a node exists and its ZooKeeper metadata ({@link Ledger}) is as expected. Unlike a
+     * {@link Guard}, which is checked before the transaction runs, this check sees the effects of the preceding operations.
      *
      * @param contentWrites the expected {@link Ledger#contentWrites}, or null for any
      * @param attributeWrites the expected {@link Ledger#attributeWrites}, or null for any
@@ -659,16 +666,17 @@ public sealed interface Request {
                 Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
         /**
-         * Returns the text {@code range:first:last}. As a word in an attribute's value, it matches every entry of {@code oneOf} from
-         * {@code first} to {@code last} that is as long as they are. The two bounds must have equal length.
+         * Returns the text {@code range:first:last}. As a word in an attribute's value, it matches every entry of {@code oneOf} that lies
+         * between {@code first} and {@code last}, inclusive, and has the same length as these bounds. The two bounds must have equal
+         * length.
          */
         public static String range(String first, String last) {
             return RANGE_PREFIX + first + ":" + last;
         }
 
         /**
-         * Whether the ledger meets the condition on {@code attribute}: the attribute is missing, or one of its space-separated words
-         * matches {@code oneOf}.
+         * Whether a node's ZooKeeper metadata meets the condition on {@code attribute}: either the attribute is missing, or one of the
+         * space-separated words in its value matches an entry of {@code oneOf}.
          */
         public boolean admits(Ledger ledger) {
             return admits(ledger, true);
@@ -679,7 +687,8 @@ public sealed interface Request {
             if (value == null) {
                 return true;
             }
-            // Use a sorted set instead of comparing all pairs: the value and the list can each have hundreds of words.
+            // Use a sorted set instead of comparing all pairs: the attribute's value and oneOf can each have hundreds
+            // of words.
             NavigableSet<String> acceptedWords = new TreeSet<>(BY_LENGTH_THEN_TEXT);
             acceptedWords.addAll(oneOf);
             for (String word : value.split(" ", -1)) {
@@ -709,8 +718,8 @@ public sealed interface Request {
         }
 
         /**
-         * Whether the ledger meets all conditions. If {@code hasRanges} is false, a {@link #range} in the attribute has no special meaning,
-         * as in a cell that does not support ranges yet.
+         * Whether a node's ZooKeeper metadata meets all conditions of this operation. If {@code hasRanges} is false, a {@link #range} in
+         * the value of {@code attribute} is treated as an ordinary word, as in a cell that does not support ranges yet.
          */
         public boolean holds(Ledger ledger, boolean hasRanges) {
             return admits(ledger, hasRanges)
@@ -726,13 +735,17 @@ public sealed interface Request {
     record GetStat(Name name, boolean content) implements Read, OfNode {}
 
     /**
-     * A read that the call's session wants to cache (Burrows, section 2.7). The reply is a {@link Reply.Cached}. If the reply is cacheable, the session gets an {@link io.lockservice.api.event.SessionEvent.Invalidate} before the result changes.
+     * A read that the call's session wants to cache (Burrows, section 2.7). The reply is a {@link Reply.Cached}. If the reply is cacheable,
+     * the session gets an {@link io.lockservice.api.event.SessionEvent.Invalidate} before the result changes.
      *
      * @param read one of {@link ReadFile}, {@link GetStat}, {@link ListChildren}
      */
     record Cached(Read read) implements Read {}
 
-    /** Lists a directory's children in name order; {@code after} is the last component of the previous page, or empty. */
+    /**
+     * Lists a directory's children in name order. {@code after} is the name of the last child on the previous page, without its directory,
+     * or empty for the first page.
+     */
     record ListChildren(Name name, int limit, String after) implements Read, OfNode {}
 
     /**
@@ -746,11 +759,12 @@ public sealed interface Request {
             implements Read, OfNode {}
 
     /**
-     * Reads events of a node and its children from the state of the replica that is asked.
+     * Reads events of a node and its children from the local state of the replica that receives the request.
      *
      * @param name the node, which need not exist
-     * @param recursive whether to include everything below; for the cell's root also {@link Event.Type#SESSION_EXPIRED}
-     * @param after where to start, or null for now
+     * @param recursive whether to include all descendants. A recursive read of the cell's root also returns
+     *     {@link Event.Type#SESSION_EXPIRED} events
+     * @param after where to start, or null to start from the present
      * @param limit approximate maximum number of events; a revision is split only if it does not fit into a reply
      */
     record ReadEvents(
@@ -767,10 +781,10 @@ public sealed interface Request {
     }
 
     /**
-     * Reads a page of the usage of quotas. The replica that is asked answers it.
+     * Reads a page of quota usage. The replica that receives the request answers locally.
      *
      * @param principal whose usage to read, or null for all principals
-     * @param after the end of the previous page, or empty
+     * @param after the previous page's {@code next} cursor, or empty for the first page
      */
     record GetUsage(@Nullable String principal, String after) implements Read {}
 

@@ -49,8 +49,8 @@ public final class SessionOwner {
 
     /** Appends the hash of the session's owner to a client name, so that equal client names of different principals can be told apart. */
     public static String client(String session, String client) {
-        // An anonymous session could choose a client name that ends like an owner's suffix. Append a dash then, so that
-        // the names differ.
+        // Append a dash if an anonymous session's client name already ends in what looks like an owner's hash. This
+        // keeps the session from posing as a client of that owner.
         return isOwned(session) || !isOwned(client) ? client + of(session) : client + DASH;
     }
 

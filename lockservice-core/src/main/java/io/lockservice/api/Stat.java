@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param childCount number of direct children
  * @param createdRevision the cell's revision that created the node
  * @param modifiedRevision the last revision that changed the content or a generation
- * @param createdAt when the node was created, in milliseconds since 1970; 0 if the cell recorded no times then
+ * @param createdAt when the node was created, in milliseconds since 1970; 0 if the cell did not yet record timestamps at the time
  * @param modifiedAt when the content was last written, or else when the node was created; 0 if unknown
- * @param modifiedBy the principal that did so; null if unknown, or if the caller may not read the node
- * @param ledger null if the node has none, or if the caller may not read it
+ * @param modifiedBy the principal that last wrote the content, or else the one that created the node; null if unknown, or if the caller may
+ *     not read the node
+ * @param ledger the node's ZooKeeper metadata (attributes and counters); null if there is none, or if the caller may not read the node
  */
 public record Stat(
         String name,
@@ -44,7 +45,7 @@ public record Stat(
         long modifiedAt,
         @Nullable String modifiedBy,
         @Nullable Ledger ledger) {
-    /** Creates the stat of a node that has no {@link Ledger}. */
+    /** Creates the stat of a node that has no ZooKeeper metadata ({@link Ledger}). */
     public Stat(
             String name,
             NodeKind kind,
@@ -84,7 +85,7 @@ public record Stat(
                 null);
     }
 
-    /** Creates a stat without timestamps, author and ledger. */
+    /** Creates a stat without timestamps, {@code modifiedBy} or ZooKeeper metadata ({@link Ledger}). */
     public Stat(
             String name,
             NodeKind kind,
@@ -143,7 +144,10 @@ public record Stat(
                 ledger);
     }
 
-    /** The stat for a caller that may not read the node: without checksum, length, number of children, author and ledger. */
+    /**
+     * Returns a redacted copy for a caller that may not read the node. The copy omits the checksum, the length, the number of children,
+     * {@code modifiedBy} and the ZooKeeper metadata ({@link Ledger}).
+     */
     public Stat withoutContent() {
         return new Stat(
                 name,
