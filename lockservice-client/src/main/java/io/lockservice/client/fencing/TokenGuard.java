@@ -161,8 +161,7 @@ public final class TokenGuard {
 
     /**
      * The largest token of one resource. {@code savedToken} is in the store and survives a restart; {@code seenToken} may be larger. Both
-     * only
-     * increase, under the write lock.
+     * only increase, under the write lock.
      */
     private static final class LargestToken {
         private final ReentrantReadWriteLock actionLock = new ReentrantReadWriteLock();
