@@ -2,7 +2,7 @@
  * The entry point of the full Java client: the client and its sessions, with their options, listeners and exceptions. The recipes build on
  * these classes.
  *
- * <p>Only what users call belongs here. How calls are retried and sessions are renewed is in {@code client.engine}. Locks, elections and
+ * <p>Only the user-facing API belongs here. Retries and session renewal are implemented in {@code client.engine}. Locks, elections and
  * other recipes have their own packages.
  */
 @NullMarked

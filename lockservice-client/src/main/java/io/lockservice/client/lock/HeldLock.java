@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock that was granted. It is not bound to a thread.
  *
- * <p>Send {@link #token()} with every write to what the lock protects, and let that resource refuse tokens smaller than the largest it has
- * seen. {@link #isHeld()} can be true just before the process is paused, and the lock lost after the pause: then only the token protects
- * the resource.
+ * <p>Send {@link #token()} with every write to the protected resource, and have the resource reject tokens smaller than the largest it has
+ * seen. Checking {@link #isHeld()} is not enough: the process may be paused right after the check, and lose the lock before it resumes.
+ * In that case, only the token protects the resource.
  *
  * <p>If the lock is lost and the program never notices, {@link #close()} throws.
  */
@@ -93,8 +93,9 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Whether the lock is certainly held at this moment, by this process's own clock and without asking the cell. False as soon
-     * as the lease runs out here, which is before it ends in the cell; true again if the session turns out to be safe.
+     * Whether the lock is certainly held right now. The check uses the local clock and does not contact the cell. It returns false as soon
+     * as the session's lease expires on the client, which happens before the lease expires in the cell. It returns true again if the cell
+     * then confirms that the session is still alive.
      */
     public boolean isHeld() {
         return recordReportedHeldState(isCertainlyHeld());
@@ -118,8 +119,8 @@ public final class HeldLock implements AutoCloseable {
      * lock is not over.
      */
     public boolean isOver() {
-        // close() throws only for a loss that the program has not noticed, so record that it was told of the end. A
-        // result of false is not recorded as "held", because the session may be in jeopardy.
+        // When returning true, record that the program knows the lock is gone, so that close() does not throw.
+        // Otherwise record nothing: the session may be in jeopardy, so "not over" does not imply "held".
         return hasEnded() && !recordReportedHeldState(false);
     }
 
@@ -127,7 +128,9 @@ public final class HeldLock implements AutoCloseable {
         return ended || session.state() == Session.State.EXPIRED;
     }
 
-    /** How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
+    /**
+     * How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if {@code isHeld()} is already false.
+     */
     public long remainingMs() {
         long remainingMs = isReleaseInDoubt || ended ? 0 : session.remainingMs();
         recordReportedHeldState(remainingMs > 0);
@@ -143,8 +146,8 @@ public final class HeldLock implements AutoCloseable {
      * Finds out whether the lock is still held or was lost. While the session is in jeopardy, this waits until the cell answers or the
      * session ends.
      *
-     * @return false if the lock is lost. Fails with a {@link io.lockservice.client.NoLeaderException} if the cell does not answer in time:
-     *     ask again
+     * @return false if the lock is lost. Fails with a {@link io.lockservice.client.NoLeaderException} if the cell does not answer in time;
+     *     in that case, call this method again
      */
     public Future<Boolean> settled() {
         return session.client().loop().call(() -> {
@@ -161,8 +164,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Calls {@code listener} on the client's loop if the lock is lost other than by {@link #release}; at once if it is lost
-     * already. The listener must not block.
+     * Registers a listener that is called on the client's event loop when the lock is lost, or at once if the lock is already lost. A
+     * {@link #release} does not count as a loss. The listener must not block.
      */
     public void onLost(Consumer<LockServiceException> listener) {
         isReleasedOrHasLossListener = true;
@@ -178,7 +181,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock, from any thread. {@link #isHeld()} is false from this call on. Releasing twice is no error.
+     * Releases the lock. Any thread may call this method, and calling it twice is harmless. {@link #isHeld()} returns false from this call
+     * on.
      *
      * <p>A release ends only this hold, never another one of the session.
      *
@@ -192,7 +196,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Same as {@link #release}, but completes only when the cell has released the lock, however long that takes. For recipes.
+     * Same as {@link #release}, but completes only when the cell has released the lock, however long that takes. Intended for the client's
+     * own recipes.
      *
      * @hidden
      */
@@ -203,8 +208,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Runs {@code task} when this hold is released or lost, or at once if it was. Only the recipe that acquired the lock may call this, on
-     * the client's loop.
+     * Runs {@code task} when this hold is released or lost, or at once if that has already happened. Only the recipe that acquired the lock
+     * may call this method, and only on the client's event loop.
      *
      * @hidden
      */
@@ -233,8 +238,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Tells the program that this lock is lost, because the client is closing. The cell still keeps the lock, so that the program's work
-     * has time to stop. Call it on the client's loop.
+     * Reports this lock to the program as lost, because the client is closing. The lock is not released in the cell yet, which gives the
+     * program time to stop its work. Must be called on the client's event loop.
      *
      * @hidden
      */
@@ -251,9 +256,9 @@ public final class HeldLock implements AutoCloseable {
      * once.
      *
      * @throws LockServiceException with the code {@code lock-lost} if the lock was lost or its lease has run out, and the program has not
-     *     noticed. The program has noticed if this object or {@link Session#isSafe} has told it so, if it has a listener here or at the
-     *     session, or if a call of this client was refused for the {@link #sequencer}. A release, or the closing of the session or client,
-     *     is no loss
+     *     noticed. A loss counts as noticed in three cases: this object or {@link Session#isSafe} has reported it; the program has
+     *     registered a listener on this lock or its session; or the cell has rejected this lock's {@link #sequencer} in a call from this
+     *     client. Releasing the lock, or closing the session or client, does not count as a loss
      */
     @Override
     public void close() {
@@ -272,9 +277,9 @@ public final class HeldLock implements AutoCloseable {
      * Whether a loss of this lock counts as noticed by the program. {@link #close} throws only for a loss that the program has not noticed.
      */
     boolean countsLossAsNoticed() {
-        // A refused call that was fenced by this lock also tells the program of the loss. Refusals from more than one
-        // lease before the loss are ignored: they may be transactions that failed on an unrelated condition, which are
-        // recorded too.
+        // The loss also counts as noticed if the cell refused a call that carried this lock's sequencer. Ignore
+        // refusals from more than one lease period before the loss, because they may be unrelated: when any condition
+        // of a transaction fails, the client records the sequencers in all of its conditions as refused.
         long noticedNanos = lossReason == null ? session.client().loop().nanoTime() : lostAtNanos;
         long earliestNanos = noticedNanos - TimeUnit.MILLISECONDS.toNanos(session.leaseMs());
         return isReleasedOrHasLossListener
@@ -285,7 +290,8 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * Returns a {@code lock-lost} exception if the lock was lost or its lease has run out. Returns null if the lock is certainly held, or
-     * if the program began to release it before any loss. A lock that the closing client has revoked also gives null.
+     * if the program began to release it before any loss. Also returns null if {@link #revoke} ended the hold because the client is
+     * closing.
      */
     @Nullable
     LockServiceException lossExceptionOrNull() {
@@ -333,8 +339,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Called before a transaction that releases this hold is sent. Returns true if no other hold of the session shares the lock, so that
-     * the transaction must release it in the cell.
+     * Marks this hold as possibly released, just before the client sends a transaction that releases it. Returns whether the transaction
+     * must release the lock in the cell, which is the case if no other hold of the session shares the lock.
      */
     boolean beginRelease(Future<Void> settled) {
         isReleaseInDoubt = true;

@@ -70,8 +70,8 @@ public final class HeldLocks implements AutoCloseable {
     }
 
     /**
-     * Returns the exception that {@link #close} throws for the first lost lock. Empty if no lock is lost, or if the program has noticed at
-     * least one loss, which is enough for it to stop the work that needs all the locks.
+     * Returns the exception that {@link #close} throws for the first lost lock. The result is empty if no lock is lost, or if the program
+     * has noticed at least one loss. One is enough: the program needs all the locks, so it already knows that it must stop its work.
      */
     private Optional<LockServiceException> findUnnoticedLoss() {
         List<HeldLock> lost = all().stream()

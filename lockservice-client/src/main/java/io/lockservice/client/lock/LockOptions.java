@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param lockDelayMs 0 to 60,000: how long nobody else gets the lock if this session expires while it holds the lock
  * @param reclaim the sequencer of a hold that was lost because its session expired; with it, the same client can get the lock
  *     back during the lock-delay. Null for none
- * @param actor the part of the program that asks, such as a thread: up to 64 visible ASCII characters. The cell refuses a wait
- *     as a deadlock only if the same actor holds one lock and waits for another. All requests of a session with an empty actor
+ * @param actor the name of the requesting thread or task, for deadlock detection: up to 64 visible ASCII characters. The cell reports a
+ *     deadlock only if the same actor holds one lock while waiting for another. Within a session, all requests that leave this name empty
  *     count as one actor
  */
 public record LockOptions(
@@ -39,8 +39,8 @@ public record LockOptions(
     private static final Pattern VALID_ACTOR = Pattern.compile("[\\x21-\\x7E]{0,64}");
 
     /**
-     * The value of {@code actor} that stands for {@link #withOwnActor}: each lock request replaces it with a unique name. It is not a
-     * separate flag, because a new component would break users of this public record.
+     * The placeholder that {@link #withOwnActor} stores in {@code actor}, the task's name for deadlock detection. Each lock request
+     * replaces the placeholder with a unique name. A separate flag would need a new record component, which would break this public API.
      */
     private static final String UNIQUE_ACTOR_PLACEHOLDER = "own-*";
 
@@ -88,8 +88,8 @@ public record LockOptions(
     }
 
     /**
-     * Returns a copy that waits at most this long. If the cell does not answer, the wait ends at most half a second late, and a later grant
-     * is released.
+     * Returns a copy that waits at most this long. If the cell does not answer, the wait ends at most half a second late. If the cell
+     * grants the lock after the wait has ended, the client releases it.
      */
     public LockOptions waitAtMost(Duration value) {
         return new LockOptions(mode, value, note, create, lockDelayMs, reclaim, actor);
@@ -101,8 +101,8 @@ public record LockOptions(
     }
 
     /**
-     * Returns a copy with another choice of what to do if the node does not exist. By default the cell creates it, and deletes it after
-     * use.
+     * Returns a copy in which {@code value} determines what happens if the node does not exist. By default, the cell creates the node and
+     * deletes it after use.
      */
     public LockOptions withCreate(LockCreation value) {
         return new LockOptions(mode, waitTime, note, value, lockDelayMs, reclaim, actor);

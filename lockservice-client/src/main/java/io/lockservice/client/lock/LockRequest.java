@@ -101,10 +101,10 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Stops waiting for the lock. If the lock is held already, release it instead.
+     * Stops waiting for the lock. Has no effect if the caller has already received the lock: use {@link HeldLock#release} in that case.
      *
-     * @return completes when the cell has removed the queue entry. An attempt of the request that reaches the cell later is
-     *     cancelled as well
+     * @return completes when the cell has removed the queue entry. If a delayed attempt to acquire the lock reaches the cell afterwards, it
+     *     is cancelled as well
      */
     @Override
     public Future<Void> cancel() {
@@ -286,8 +286,8 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Handles a failed poll: polls again, or fails the request. A request that is already in the cell's queue keeps waiting after a refusal
-     * for a full disk or a quota, because it needs no more space.
+     * Handles a failed poll: polls again, or fails the request. If the request is already in the cell's queue, a disk-full or quota error
+     * does not end the wait, because an existing queue entry needs no additional space.
      */
     private void onPollFailed(AcquirePolls currentPolls, Throwable failure) {
         boolean mustWait = isTryingWithoutWait

@@ -14,17 +14,17 @@ import io.lockservice.client.txn.TransactionResult;
  * once in {@code then} and once in {@code otherwise}, and must have the same kind of step in both. If not, the commit throws
  * {@link IllegalArgumentException}.
  *
- * <p>Before it sends anything, the client checks the steps of both lists against the session's other locks. An acquire step fails the
- * commit with {@link io.lockservice.client.LockHeldException} if the session already holds or waits for that lock. The exception is a
- * shared request that can join the session's shared hold at once. A release step fails it with {@code not-held} if the lock is known to be
- * released or lost.
+ * <p>Before sending anything, the client checks the steps of both branches against the session's other locks. The commit fails with
+ * {@link io.lockservice.client.LockHeldException} if a step acquires a lock that the session already holds or is waiting for, unless the
+ * step is a shared request that can join the session's shared hold at once. The commit fails with {@code not-held} if a step releases a
+ * lock that is known to be released or lost.
  *
  * <p>If the commit is cancelled after it was sent, or its outcome is unknown, the client releases every lock that a step names, and makes
  * sure that the cell does not execute the transaction later. The other steps may have been executed.
  *
  * <p>All shared holders of a lock in one session use one grant from the cell. A step that only adds such a holder or removes one is not
- * sent to the cell. So it succeeds even if an operator has just released the lock by force. A step cannot set a note, lock-delay or actor:
- * use {@code acquireAllAsync} for that.
+ * sent to the cell. So it succeeds even if an operator has just released the lock by force. A step cannot set a note, a lock-delay or an
+ * actor (the task's name for deadlock detection): use {@code acquireAllAsync} for that.
  */
 public final class LockSteps {
     private LockSteps() {}

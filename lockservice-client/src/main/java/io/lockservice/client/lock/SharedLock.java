@@ -7,17 +7,17 @@ import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 
 /**
- * A read-write lock: many can hold it to read, or one to write. {@link #read()} and {@link #write()} lock the same node, in shared and in
- * exclusive mode. The cell serves requests in order, so later readers do not overtake a waiting writer.
+ * A read-write lock: it can be held by many readers or by one writer. {@link #read()} and {@link #write()} lock the same node, in shared
+ * and in exclusive mode. The cell serves requests in order, so later readers do not overtake a waiting writer.
  *
- * <p>Readers of one session read at the same time. They share the session's grant, so they have the same token. A held lock cannot change
- * its mode: release it and acquire it again.
+ * <p>Readers in the same session can hold the lock concurrently. They share the session's grant, so they have the same token. A held lock
+ * cannot change its mode: release it and acquire it again.
  *
  * <p>To detect a deadlock, the cell must know which thread or task, the <i>actor</i>, makes each request. {@link View#hold} and
  * {@link LockOptions#withActor} name the actor. Any other request is treated as a separate task that holds no other lock.
  *
- * <p>A holder that requests the write lock waits for itself. It fails with {@code deadlock} only if both requests have the same actor and
- * the wait has no limit.
+ * <p>If a task requests the write lock while it holds the read or write lock, it ends up waiting for itself. The new request fails with
+ * {@code deadlock} only if it has no time limit and names the same actor as the request that acquired the lock.
  *
  * <p>Since the readers of a session share one grant, the cell knows only the actor of the first reader. So it misses a deadlock that
  * involves a later reader, and may report a false deadlock for the first reader. A writer enters the cell's queue only when the readers of
@@ -83,7 +83,7 @@ public final class SharedLock {
         /**
          * Starts to acquire the lock, and returns without waiting for it.
          *
-         * @deprecated the name looks as if it blocks; use {@link #acquireAsync()}
+         * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync()}
          */
         @Deprecated
         public Future<HeldLock> acquire() {
@@ -102,7 +102,7 @@ public final class SharedLock {
         /**
          * Starts to acquire the lock, and returns without waiting for it.
          *
-         * @deprecated the name looks as if it blocks; use {@link #acquireAsync(LockOptions)}
+         * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync(LockOptions)}
          */
         @Deprecated
         public Future<HeldLock> acquire(LockOptions options) {
@@ -122,7 +122,7 @@ public final class SharedLock {
         /**
          * Starts an attempt to acquire a free lock, and returns without waiting for the result.
          *
-         * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync()}
+         * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync()}
          */
         @Deprecated
         public Future<HeldLock> tryAcquire() {
@@ -137,7 +137,7 @@ public final class SharedLock {
         /**
          * Starts an attempt to acquire a free lock, and returns without waiting for the result.
          *
-         * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(LockOptions)}
+         * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync(LockOptions)}
          */
         @Deprecated
         public Future<HeldLock> tryAcquire(LockOptions options) {

@@ -171,7 +171,7 @@ public final class Handle {
     /**
      * Starts to acquire the lock, and returns without waiting for it.
      *
-     * @deprecated the name looks as if it blocks; use {@link #acquireAsync(LockOptions)}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync(LockOptions)}
      */
     @Deprecated
     public Pending<HeldLock> acquire(LockOptions lock) {
@@ -192,7 +192,7 @@ public final class Handle {
     /**
      * Starts an attempt to acquire a free lock, and returns without waiting for the result.
      *
-     * @deprecated the name looks as if it blocks; use {@link #tryAcquireAsync(LockOptions)}
+     * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync(LockOptions)}
      */
     @Deprecated
     public Pending<HeldLock> tryAcquire(LockOptions lock) {
@@ -352,8 +352,8 @@ public final class Handle {
     }
 
     /**
-     * A request for a lock that this handle has acquired before. It returns the earlier hold if that is still valid. If the hold was lost,
-     * it asks the cell again, for the rest of the wait time.
+     * A request for a lock that this handle has acquired before. If the earlier hold is still valid, the request completes with that hold.
+     * If the hold was lost, the lock is requested from the cell again, with the remaining wait time.
      */
     private final class Reacquisition {
         private final HeldLock earlierHold;

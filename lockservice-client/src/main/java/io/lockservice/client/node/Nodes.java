@@ -60,8 +60,9 @@ public final class Nodes {
 
     /** Returns the file API of {@code session}. Each call for the same session returns the same object. */
     public static Nodes of(Session session) {
-        // OwnWrites tracks the session's writes, so that its cache is not stale. A session with a cache already has
-        // one, which recipe() returns. For any other session, it is created here.
+        // Get the OwnWrites, which keeps the session's own writes from leaving stale entries in the cache. A session
+        // with a cache has already registered an instance. For a session without a cache, create one, because the
+        // constructor needs it either way.
         OwnWrites ownWrites = session.recipe(OwnWrites.class, from -> new OwnWrites(from.cell()));
         return session.recipe(Nodes.class, from -> new Nodes(from, ownWrites));
     }
@@ -69,8 +70,8 @@ public final class Nodes {
     /**
      * Opens the node {@code name} (Burrows, section 2.6).
      *
-     * @return the handle. Fails with {@code no-such-node}, {@code node-exists} or {@code permission-denied}, depending on the
-     *     options. If the call is cancelled or gets no answer, but the cell opens the handle, it is closed again
+     * @return the handle. Fails with {@code no-such-node}, {@code node-exists} or {@code permission-denied}, depending on the options. If
+     *     the cell opens a handle for a call that was cancelled or got no answer, the client closes that handle
      */
     public Pending<Handle> open(String name, OpenOptions options) {
         return withParsedName(name, node -> {
@@ -122,7 +123,7 @@ public final class Nodes {
     }
 
     /**
-     * Creates a file whose name is {@code prefix} and ten digits. The digits are a sequence number that grows with each file in the
+     * Creates a file whose name is {@code prefix} followed by a ten-digit sequence number, which increases with each file created in the
      * directory. The directory must exist, and must not be the root. {@link Stat#name} has the whole name.
      *
      * @param ephemeral as in {@link #createFile}

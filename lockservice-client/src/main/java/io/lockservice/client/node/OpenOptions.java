@@ -29,7 +29,7 @@ public record OpenOptions(
         long lockDelayMs) {
 
     /**
-     * Describes the node that opening a handle creates if it does not exist.
+     * Describes how to create the node if it does not exist when it is opened.
      *
      * @param must whether opening fails with {@code node-exists} if the node exists
      * @param kind file or directory
@@ -52,7 +52,7 @@ public record OpenOptions(
             return new Creation(false, NodeKind.DIRECTORY, false, Content.EMPTY);
         }
 
-        /** Returns a copy with which opening fails if the node already exists. */
+        /** Returns a copy that makes the open call fail if the node already exists. */
         public Creation mustBeNew() {
             return new Creation(true, kind, ephemeral, content);
         }
@@ -83,7 +83,10 @@ public record OpenOptions(
         return new OpenOptions(modes, events, listener, value, lockDelayMs);
     }
 
-    /** Returns a copy with the listener {@code value} for events of these types. It runs on the client's event loop, and must not block. */
+    /**
+     * Returns a copy that delivers events of these types to the listener {@code value}. The listener runs on the client's event loop, and
+     * must not block.
+     */
     public OpenOptions withEvents(Set<EventType> types, Consumer<Event> value) {
         return new OpenOptions(modes, types, value, create, lockDelayMs);
     }

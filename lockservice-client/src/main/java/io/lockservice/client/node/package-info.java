@@ -1,7 +1,7 @@
 /**
  * The client's access to files and directories: handles, reads and writes, and a cache that is never stale.
  *
- * <p>What uses files for coordination belongs in {@code client.coordination}.
+ * <p>Code that uses files for coordination belongs in {@code client.coordination}.
  */
 @NullMarked
 package io.lockservice.client.node;

@@ -1,8 +1,9 @@
 package io.lockservice.client.observe;
 
 /**
- * Is notified of a client's operations, sessions and locks. It runs on the client's event loop, and must not block. If an observer throws,
- * the exception is logged and nothing else is affected. For metrics and tracing; {@code client.metrics} has an observer for Micrometer.
+ * Receives notifications about a client's operations, sessions and locks, for metrics and tracing. Observers run on the client's event
+ * loop, and must not block. If an observer throws, the exception is logged and nothing else is affected. The package {@code client.metrics}
+ * provides an observer for Micrometer.
  */
 public interface ClientObserver {
     /** How an operation ended. */
