@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of the file with the static tokens of a cell: a principal, a blank, and the hash of its token. The file does not
- * contain the token itself.
+ * One line of a cell's static token file: a principal, a space, and the hash of the principal's token. The file does not contain the token
+ * itself.
  *
  * <p>A plain SHA-256 is enough, because a token is random and has at least 128 bits. Salts and slow hashes protect passwords,
  * which people choose and others can guess.
@@ -38,10 +38,10 @@ public record StaticToken(String principal, String hash) {
     }
 
     /**
-     * Reads the lines of a file. Skips empty lines and comments, which begin with {@code #}.
+     * Parses the text of a token file. Skips empty lines and comments, which begin with {@code #}.
      *
-     * @throws IllegalArgumentException if a line is wrong. Its message names the line, but does not quote it, because somebody
-     *     may have written a token there
+     * @throws IllegalArgumentException if a line is invalid. The message gives the line number but not the text, which might contain a
+     *     secret token
      */
     public static List<StaticToken> parse(String text) {
         List<StaticToken> all = new ArrayList<>();

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the trace that a request belongs to (W3C Trace Context). Logs, problems and locks name it, so that the trace can
- * be found in the tracing tool of the callers. 128 bits, which are never all 0.
+ * Identifies the trace that a request belongs to (W3C Trace Context). The id appears in logs, error replies and locks, so that callers can
+ * look up the trace in their tracing tool. It is 128 bits long and never zero.
  *
  * @param high the first 64 bits
  * @param low the other 64 bits

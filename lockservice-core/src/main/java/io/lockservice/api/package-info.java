@@ -1,8 +1,8 @@
 /**
  * The requests of clients and the replies of the cell, as programs see them.
  *
- * <p>Values only, with the rules that every caller needs: names, modes, sequencers, problem codes. How the cell
- * executes a request is in {@code cell}, and JSON is in the server.
+ * <p>This package contains only value types, and the rules that every caller needs for names, modes, sequencers and problem codes. The
+ * package {@code cell} executes the requests, and the server handles JSON.
  */
 @NullMarked
 package io.lockservice.api;

@@ -1,7 +1,7 @@
 /**
  * Bootstraps a new cell, and lets a replica that knows no cell find the one it belongs to.
  *
- * <p>Bootstrap ends once the cell has a configuration. Later changes of the members are in {@code paxos} and {@code replica}.
+ * <p>Bootstrap ends once the cell has a configuration. Later membership changes are handled in {@code paxos} and {@code replica}.
  */
 @NullMarked
 package io.lockservice.bootstrap;

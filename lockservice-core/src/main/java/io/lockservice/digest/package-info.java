@@ -1,7 +1,7 @@
 /**
  * Detects replicas whose states have diverged, by comparing the digests that they had after the same slot.
  *
- * <p>How a digest is computed is in {@code cell}, and what happens to a diverged replica is decided by the server.
+ * <p>The package {@code cell} computes the digests, and the server decides what happens to a diverged replica.
  */
 @NullMarked
 package io.lockservice.digest;

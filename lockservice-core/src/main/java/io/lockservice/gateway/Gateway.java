@@ -42,7 +42,10 @@ public final class Gateway {
     /** The ordering key for calls that may be sent to the leader in any order. */
     public static final long NO_ORDERING_KEY = 0;
 
-    /** Maximum number of calls that are sent again or ended in one step, so that steps stay much shorter than a leader's lease. */
+    /**
+     * The maximum number of calls to retry or time out in one step (one iteration of the replica's main loop). The limit keeps each step
+     * much shorter than a leader's lease.
+     */
     static final int MAX_DUE_CALLS_PER_STEP = 1_000;
 
     private static final class OpenCall implements Comparable<OpenCall> {
@@ -114,8 +117,9 @@ public final class Gateway {
     }
 
     /**
-     * The increment by which {@link #incarnationAbove} raises an incarnation number. Each process of a replica starts with a different
-     * number, based on seconds since 1970 and so below this value. Adding multiples of this value keeps their numbers different.
+     * The increment by which {@link #incarnationAbove} raises an incarnation number, which identifies one run of a replica. Each run starts
+     * with a different number, derived from seconds since 1970 and therefore below 2^32. So adding multiples of 2^32 never gives two runs
+     * the same number.
      */
     private static final long INCARNATION_MODULUS = 1L << 32;
 
@@ -146,8 +150,8 @@ public final class Gateway {
     /**
      * Creates the gateway of replica {@code self}.
      *
-     * @param incarnation the number that tells this process from earlier processes of the replica
-     * @param maxCalls the limit of open calls, beyond which calls are refused
+     * @param incarnation the number that distinguishes this process from earlier processes of the replica
+     * @param maxCalls the maximum number of open calls; further calls are refused
      * @param windowBytes how many bytes of large writes may be in flight
      */
     public Gateway(int self, long incarnation, int maxCalls, long windowBytes, GatewayHost host) {
@@ -298,8 +302,8 @@ public final class Gateway {
             return;
         }
         Problem notSent = host.forward(leader, leaderTermSequence, requestId, call.call, waitLeftMs);
-        // If the call could not be forwarded, fail it. The exception is a change that was sent before and may have been
-        // executed: it stays open until a leader reports its outcome or it times out.
+        // Fail a call that could not be forwarded, unless it modifies the cell and was sent before. Such a call may
+        // already have been executed, so it stays open until its outcome arrives or its timeout expires.
         if (notSent != null && (!wasSent || call.call.request() instanceof Request.Read)) {
             closeCall(call.callId);
             host.respond(call.callId, new Reply.Failed(notSent));
@@ -324,8 +328,9 @@ public final class Gateway {
     /**
      * Passes a leader's answer to the client, unless the call is already closed.
      *
-     * <p>If the call was last sent to another leader or term than {@code term}, a refusal that {@linkplain ProblemCode#isBeforeLog did not
-     * go through the log} is ignored, because that last attempt may still be executed.
+     * <p>A refusal that {@linkplain ProblemCode#isBeforeLog did not go through the log} applies to only one attempt of the call. So it is
+     * passed on only if the latest attempt was sent to {@code term}. Otherwise the refusal is ignored, because the latest attempt may still
+     * be executed.
      *
      * @param number the call's number in its {@link RequestId}
      * @param respond answers the client, given the client's call id
@@ -365,12 +370,15 @@ public final class Gateway {
         }
     }
 
-    /** Notes that {@code leader} holds a call back. {@code delayReason} says in words what it waits for. */
+    /**
+     * Records that {@code leader} is delaying a call. {@code delayReason} is a human-readable description of what the leader is waiting
+     * for.
+     */
     public void onCallDelayed(long callIncarnation, long number, int leader, String delayReason) {
         OpenCall call = findOpenCall(callIncarnation, number);
         if (call != null && call.sentToLeaderId == leader) {
             call.delayReason = delayReason;
-            // The leader may hold this call back for long, so let other large writes go ahead of it.
+            // The leader may delay this call for a long time, so let other large writes go ahead of it.
             call.removeFromLargeWrites();
         }
     }
@@ -381,7 +389,8 @@ public final class Gateway {
 
     /**
      * Raises this process's incarnation number if an earlier process of this replica has used a higher one, because the cell would
-     * otherwise ignore this process's calls. {@code known} is the replica's highest incarnation whose calls the cell has executed.
+     * otherwise ignore this process's calls. {@code known} is the highest incarnation number in any call that the cell has executed for
+     * this replica.
      *
      * <p>The first incarnation number is derived from the creation time of the data directory. So an earlier process can have a higher
      * number if the directory was recreated while the clock was behind.
@@ -400,9 +409,7 @@ public final class Gateway {
         return known + 1 + Math.floorMod(initialIncarnation - known - 1, INCARNATION_MODULUS);
     }
 
-    /**
-     * Closes a call whose client no longer waits, and tells the leader not to execute it if it is not in the log yet.
-     */
+    /** Closes a call whose client has stopped waiting, and tells the leader to drop the call unless it is already in the log. */
     public void abandonCall(long callId) {
         OpenCall call = closeCall(callId);
         if (call != null && call.sentToLeaderId != 0) {
@@ -423,8 +430,8 @@ public final class Gateway {
     }
 
     /**
-     * Handles a leader's notice that a call was addressed to one of its earlier terms. If {@code sequence} identifies a newer term of the
-     * known leader, all open calls are marked to be sent again.
+     * Handles a notice from {@code leader} that a call was addressed to an outdated term. {@code sequence} is that leader's current term.
+     * If this gateway knows the same leader but an older term, it adopts the new term and marks all open calls to be sent again.
      */
     public void onOutdatedTerm(long callIncarnation, int leader, long sequence) {
         boolean isOwn = callIncarnation == incarnation || callIncarnation == initialIncarnation;
@@ -434,7 +441,10 @@ public final class Gateway {
         }
     }
 
-    /** Called when this replica stops leading. It has dropped the calls that it handled as the leader, so all open calls are sent again. */
+    /**
+     * Marks all open calls to be sent again when this replica stops leading. This is necessary because a leader that steps down discards
+     * the calls that it was processing.
+     */
     public void forgetOwnLeadership() {
         knownLeaderId = 0;
         leaderTermSequence = 0;
@@ -485,8 +495,8 @@ public final class Gateway {
     }
 
     /**
-     * Sends the open calls to a new leader. If more than {@link #MAX_DUE_CALLS_PER_STEP} keep-alives are open, the keep-alives are only
-     * marked as due. They are then sent over several steps, which keeps each step short.
+     * Sends the open calls to a new leader. If more than {@link #MAX_DUE_CALLS_PER_STEP} keep-alives are open, they are scheduled instead
+     * of being sent here. {@link #processDueCalls} then sends them in batches, which keeps each iteration of the replica's main loop short.
      */
     private void sendAllToNewLeader(long nowNanos) {
         boolean hasManyKeepAlives = admission.keepAlives().used() > MAX_DUE_CALLS_PER_STEP;
@@ -505,8 +515,8 @@ public final class Gateway {
     }
 
     /**
-     * Sends a call that the new leader has not got yet. Skips a call that is still queued, has timed out, or was answered while other calls
-     * were being sent.
+     * Sends a call to the new leader, unless it has already been sent there. Skips a call that is still queued, has timed out, or was
+     * answered while other calls were being sent.
      */
     private void sendIfUnsent(OpenCall call, long nowNanos) {
         if (call.sentToLeaderId == 0

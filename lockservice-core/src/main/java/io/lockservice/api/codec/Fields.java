@@ -39,7 +39,7 @@ public final class Fields {
         out.text(name.path());
     }
 
-    /** Reads a name of any cell. Throws if it is not valid. */
+    /** Reads a node name, without checking which cell it belongs to. Throws if the name is not valid. */
     public static Name name(WireReader in) {
         String path = in.text();
         int cellEnd = path.indexOf('/', "/ls/".length());

@@ -13,7 +13,7 @@ import io.lockservice.wire.WireWriter;
 import java.util.List;
 import java.util.Map;
 
-/** Encodes and decodes ledgers, and the requests that change or check them. */
+/** Encodes and decodes ledgers (the extra metadata of ZooKeeper znodes), and the requests that change or check them. */
 public final class LedgerFields {
     /** The lifetimes in the order of their tags: each is encoded as its index in this list. */
     private static final List<Lifetime> LIFETIMES_BY_TAG =

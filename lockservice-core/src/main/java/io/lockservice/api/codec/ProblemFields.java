@@ -79,8 +79,8 @@ final class ProblemFields {
     }
 
     /**
-     * Reads the extras of a failed operation of a transaction. Rejects a nested operation, because damaged or hostile input could otherwise
-     * overflow the stack.
+     * Reads the index and the error details of the operation that made a transaction fail. Rejects a nested operation, because damaged or
+     * hostile input could otherwise overflow the stack.
      */
     private static Problem.Extras readOperationExtras(WireReader in) {
         int index = in.smallNumber();

@@ -26,9 +26,7 @@ public final class ReplyCodec {
         return out.toBytes();
     }
 
-    /**
-     * Decodes an answer. Throws {@link io.lockservice.wire.WireException} if the bytes are not one of a known format.
-     */
+    /** Decodes an answer. Throws {@link io.lockservice.wire.WireException} if the bytes are malformed or in an unknown format. */
     public static Answer decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         Fields.expectFormat(in, FORMAT);

@@ -14,8 +14,8 @@ final class ReplyFields {
 
     /**
      * Writes a {@link Reply.SessionDetail} or a {@link Reply.SessionPage}. A reply that includes principals has its own tag, which older
-     * replicas cannot decode. That is safe: a cell records principals only with strict ACLs, and a cell with such replicas cannot have
-     * strict ACLs.
+     * replicas cannot decode. That is safe: principals are recorded only with strict ACLs, and strict ACLs cannot be enabled while the
+     * cell has older replicas.
      */
     static void writeSessionReply(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {

@@ -42,8 +42,8 @@ public final class ReplySize {
     }
 
     /**
-     * Estimates the size of the lists in the reply to a read. The content of a single file does not count, but the contents in a page of a
-     * tree or in a rollback plan do.
+     * Estimates the size of the lists in the reply to a read. File contents are counted in a page of descendants and in a rollback plan,
+     * but not in a read of a single file.
      */
     public static long of(Reply reply) {
         if (reply instanceof Reply.Children page) {

@@ -20,7 +20,7 @@ public final class RequestCodec {
         return out.toBytes();
     }
 
-    /** Decodes a call. Throws {@link io.lockservice.wire.WireException} if the bytes are not one of a known format. */
+    /** Decodes a call. Throws {@link io.lockservice.wire.WireException} if the bytes are malformed or in an unknown format. */
     public static ClientCall decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         Fields.expectFormat(in, FORMAT);

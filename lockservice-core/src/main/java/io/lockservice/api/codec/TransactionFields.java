@@ -6,7 +6,7 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 
-/** Encodes and decodes the guards of transactions. Tags are part of the format: never reuse one. */
+/** Encodes and decodes guards, the conditions that are checked before a transaction runs. Tags are part of the format: never reuse one. */
 final class TransactionFields {
     private TransactionFields() {}
 

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param index the position among the events of that revision, from 1
  * @param type what happened
  * @param name the node, or null for {@link Type#SESSION_EXPIRED}
- * @param stat the node after the change. For a deleted node, this is its last stat if it had a {@linkplain Stat#ledger ledger}, and
- *     otherwise null
+ * @param stat the node after the change. For a deleted node, this is its last stat if it had a {@linkplain Stat#ledger ledger} (the extra
+ *     metadata of a ZooKeeper znode), and otherwise null
  * @param session the session concerned, or null if the type has none
  * @param token the grant's token, or 0 if the type has none
- * @param readAcl the ACL that protected the node then. Null if there was none, or if the cell has no strict ACLs. Always null in clients
- * @param time when it happened, in milliseconds since 1970; 0 if the cell recorded no times then
+ * @param readAcl the ACL that protected the node at the time of the event. Null if there was none, or if the cell has no strict ACLs.
+ *     Always null in clients
+ * @param time when it happened, in milliseconds since 1970; 0 if the cell was not recording timestamps
  * @param principal who caused it; null if the cell did, or if that is unknown
  * @param client the display name of {@code session}, or null if it has none
  */
@@ -67,15 +68,15 @@ public record Event(
         return new Event(revision, index, type, name, stat, session, token, readAcl, time, null, null);
     }
 
-    /** What can happen. */
+    /** The kind of change that an event reports. */
     public enum Type {
-        /** A node was made. */
+        /** A node was created. */
         NODE_CREATED,
         /** A file was written. */
         CONTENT_CHANGED,
         /** A node was removed. */
         NODE_DELETED,
-        /** The node's ACL names changed, or its attributes changed without its content. */
+        /** The node's ACL names changed, or its attributes changed without a write to its content. */
         ACL_CHANGED,
         /** A lock was granted. */
         LOCK_ACQUIRED,

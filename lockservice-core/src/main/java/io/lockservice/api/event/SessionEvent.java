@@ -13,17 +13,18 @@ public record SessionEvent(long seq, Notice notice) {
     public sealed interface Notice {}
 
     /**
-     * A cell event for this session. Either one of the session's handles has subscribed to it, or it reports the grant of a lock that the
-     * session requested with {@code keepPlace}.
+     * A cell event that is delivered to this session. A session receives the events that its handles subscribe to. It is also notified when
+     * it is granted a lock requested with {@code keepPlace}, the option that keeps a request queued after its wait ends.
      */
     public record Happened(Event event) implements Notice {}
 
     /**
-     * The session lost a lock that it held, or lost a place in a lock's queue that it had requested with {@code keepPlace}.
+     * The session lost a lock that it held, or its place in a lock's queue. A lost place is reported only for a request with
+     * {@code keepPlace}, the option that keeps a request queued after its wait ends.
      *
      * @param name the lock's node
      * @param token the grant's token, or 0 for a queue entry
-     * @param reason why
+     * @param reason why the lock or place was lost
      */
     public record LockLost(String name, long token, InvalidSequencer reason) implements Notice {}
 

@@ -6,15 +6,15 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a file or directory, with the change that has made it. A deletion is a version without content.
+ * One version of a file or directory, with the change that produced it. A deletion is a version without content.
  *
- * @param kind after a deletion, what the node was
+ * @param kind file or directory; for a deletion, the kind of the deleted node
  * @param revision the revision of the change. If the change was made before the cell kept the file's history, this can be a later revision
  *     at which the file had this content
  * @param timeMs the time of the change, in milliseconds since 1970; 0 if unknown
- * @param principal who has made the change; null if unknown, or if the cell made it itself
+ * @param principal who made the change; null if unknown, or if the change came from the cell itself
  * @param length the length of the content, in bytes
- * @param checksum as in a stat
+ * @param checksum the checksum of the content, as in a node's stat
  * @param isCurrent whether this is the newest version of the name
  * @param hasPrevious whether the caller can look up the state before this change: the previous version, or the fact that the node did not
  *     exist

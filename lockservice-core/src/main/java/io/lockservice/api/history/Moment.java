@@ -11,7 +11,7 @@ public record Moment(boolean isTime, long value) {
         return new Moment(false, revision);
     }
 
-    /** The moment after this millisecond since 1970. */
+    /** Returns the moment just after all changes made up to and including the time {@code ms}, in milliseconds since 1970. */
     public static Moment ofTime(long ms) {
         return new Moment(true, ms);
     }

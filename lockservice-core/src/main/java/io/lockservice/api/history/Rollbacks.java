@@ -9,12 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Turns the plan of a rollback into an ordinary transaction, so that rights, quotas, caches and watchers treat it like any other write. */
+/**
+ * Turns a rollback plan into an ordinary transaction, so that permission checks, quotas, caches and watchers treat it like any other write.
+ */
 public final class Rollbacks {
     private Rollbacks() {}
 
     /**
-     * Builds the first transaction of a plan. The transaction fails if any of its nodes has changed since the plan was made.
+     * Builds the first transaction of a rollback plan; a large rollback needs several. The transaction fails if any of its nodes has
+     * changed since the plan was made.
      *
      * <p>The transaction reads the stat of each node before deleting it, so that its reply names the deleted nodes. A retried rollback
      * needs those names to report what was done: it gets the stored reply of the first attempt, but not that attempt's plan.

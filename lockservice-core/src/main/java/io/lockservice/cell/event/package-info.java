@@ -1,7 +1,7 @@
 /**
  * The newest events of a cell, and the events that its sessions have not acknowledged yet.
  *
- * <p>Part of the replicated state. Which session gets which event is decided in {@code cell}.
+ * <p>These events are part of the replicated state. Other code under {@code cell} decides which session gets which event.
  */
 @NullMarked
 package io.lockservice.cell.event;

@@ -1,8 +1,8 @@
 /**
  * The tables of the replicated state: nodes with their locks, sessions and handles.
  *
- * <p>Entries are immutable values, and indexes are derived from them. What the operations of clients do is defined in
- * {@code cell}, which alone changes the tables.
+ * <p>Entries are immutable values, and indexes are derived from them. Client operations are implemented in {@code cell} and its
+ * subpackages, and no other code modifies the tables.
  */
 @NullMarked
 package io.lockservice.cell.table;

@@ -31,8 +31,8 @@ final class LockWrites {
     }
 
     /**
-     * Grants the lock, queues the session for it, or refuses the request. {@code actor} names the thread or task that asks within the
-     * session, for deadlock detection; it is empty if the session is a single actor.
+     * Grants the lock, queues the session for it, or refuses the request. {@code actor} identifies the requesting thread or task within the
+     * session, for deadlock detection; it is empty if the whole session counts as one task.
      */
     Reply acquire(Request.Acquire request, String session, String actor, Change change) {
         Name name = request.name();
