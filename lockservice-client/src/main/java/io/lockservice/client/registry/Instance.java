@@ -58,7 +58,7 @@ public record Instance(String address, int port, List<String> tags, Map<String, 
         return new Instance(address, port, tags, metadata, value);
     }
 
-    /** Whether the metadata announce TLS: {@code secure} is {@code true}, or {@code scheme} is https or wss. */
+    /** Whether the instance uses TLS according to its metadata: {@code secure} is {@code true}, or {@code scheme} is https or wss. */
     public boolean isSecure() {
         return Boolean.parseBoolean(metadata.get("secure"))
                 || SECURE_SCHEMES.contains(metadata.getOrDefault("scheme", "").toLowerCase(Locale.ROOT));

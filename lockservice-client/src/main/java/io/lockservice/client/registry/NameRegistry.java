@@ -35,11 +35,11 @@ import java.util.function.Supplier;
  * <p>The registry registers an instance again after a leader change, a lost session or a restart of the cell. It keeps resolved
  * services up to date and available while the cell is unreachable.
  *
- * <p>All registrations belong to one session, which the registry opens for the first registration and replaces if it expires.
- * Keep the session's client name the same across restarts of the program, and do not use it in another program: the cell lets a
- * session replace the registration of an earlier session with the same client name at once.
+ * <p>All registrations belong to one session, which the registry opens for the first registration and replaces if it expires. A new session
+ * can immediately take over the registrations of an earlier session with the same client name. So keep the client name the same across
+ * restarts of the program, and do not use that name in another program.
  *
- * <p>A container's host name may change at a restart, so use the name of the service instance as the client name there.
+ * <p>In a container, use the name of the service instance as the client name, because the host name may change on a restart.
  */
 public final class NameRegistry implements AutoCloseable {
     private static final int DEFAULT_MAX_SERVICES = 256;
@@ -92,8 +92,8 @@ public final class NameRegistry implements AutoCloseable {
     /**
      * Creates a registry.
      *
-     * @param options options of the session that owns the registrations; its lease is how long a dead instance
-     *     is still found
+     * @param options options of the session that owns the registrations; its lease determines how long lookups keep returning an instance
+     *     after its program has died
      * @param maxServices maximum number of services kept up to date at once, at least 1; each one keeps a long poll open
      */
     public static NameRegistry of(LockServiceClient client, SessionOptions options, int maxServices) {
@@ -140,10 +140,10 @@ public final class NameRegistry implements AutoCloseable {
 
     /**
      * Returns the service with this name. The first call queries the cell; after that the registry keeps the cached instances up to date,
-     * and further calls only look it up. A service that nobody has registered has no instances.
+     * and further calls return the cached service. A service that nobody has registered has no instances.
      *
-     * @return the service; fails with a {@link LockServiceException}: {@code too-many-services} if the registry is full,
-     *     otherwise why the cell could not be queried. Fails with {@link CancellationException} if the registry is closed
+     * @return the service. The future fails with a {@link LockServiceException} if the cell could not be queried or the registry is full
+     *     ({@code too-many-services}), and with a {@link CancellationException} if the registry is closed
      * @throws IllegalArgumentException if {@code service} is not a valid name
      */
     public Future<Service> resolve(String service) {
@@ -275,8 +275,8 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Starts to resolve these services. Puts as many names into one request as a URL of reasonable length holds. A name with a comma needs
-     * its own request, since commas separate the names.
+     * Starts resolving these services, in batches that are as large as the limit on URL length allows. A name with a comma needs its own
+     * request, since commas separate the names.
      */
     private void startResolving(List<String> names) {
         List<String> batch = new ArrayList<>();
@@ -352,8 +352,8 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Schedules the next comparison of the registrations with the cell, in 10 s. An entry can be lost while the session is alive: an
-     * operator may delete it, or a second program with the same client name may take it over.
+     * Schedules a check, 10 s from now, that the cell's entries still match the registrations. The check is needed because an entry can be
+     * lost even while its session is alive: an operator may delete it, or a second program with the same client name may take it over.
      */
     private void scheduleRegistrationCheck() {
         if (isRegistrationCheckPending || closed) {

@@ -34,16 +34,16 @@ import org.jspecify.annotations.Nullable;
  * again if the session expires or the entry is deleted, and updates it after {@link #update} and {@link #report}. Thread-safe. Futures
  * complete as {@link LockServiceClient} describes.
  *
- * <p>Only one request is in flight at a time. If its outcome is unknown, it is repeated until the outcome is known, so that a delayed old
- * request cannot overwrite a newer one.
+ * <p>Only one request is in flight at a time. A request with an unknown outcome is retried until the outcome is known, so that a delayed
+ * old request cannot overwrite a newer one.
  *
  * <p>The registry notices within 10 s that the entry was deleted, or taken over by a program with the same client name. After a takeover,
  * it registers again only when the other program's entry is gone. If a client with another name has the entry, or the instance is invalid,
  * the registry retries with pauses of up to 5 s.
  *
- * <p>If the cell refuses an updated {@link Instance}, for example over a quota, the registry still sends changes of the
- * {@link Health}. But if the refused update changes the address, it does not report the old address as up. The caller's future completes
- * only when both the instance and its health are stored.
+ * <p>If the cell refuses an updated {@link Instance}, for example because of a quota, the registry still sends {@link Health} changes,
+ * which then apply to the old instance. However, if the refused update has a new address, the registry does not report the old address as
+ * up. The futures of {@link #update} and {@link #report} complete only when both the new instance and its health are stored.
  */
 public final class Registration {
     private static final System.Logger LOG = PlainLog.of(Registration.class);
@@ -54,13 +54,13 @@ public final class Registration {
         /** Nothing was sent yet. Changes to {@link #SENDING} once any earlier registration of the same instance has been removed. */
         NEW,
         /**
-         * The client is writing the entry. If an older cell cannot store the health status, it deletes the entry instead. Changes to
-         * {@link #IDLE} when the request succeeds or fails.
+         * The client is writing the entry, or deleting it because the cell is too old to store the health status. Changes to {@link #IDLE}
+         * when the request succeeds or fails.
          */
         SENDING,
         /**
-         * No request is in flight. Changes to {@link #SENDING} when the program updates the instance, the entry or the session is lost, or
-         * a retry is due.
+         * No request is in flight. Changes to {@link #SENDING} when the program updates the instance, when the entry or the session is
+         * lost, or when a retry is due.
          */
         IDLE,
         /**
@@ -75,7 +75,7 @@ public final class Registration {
         WAITING_TO_DELETE,
         /** The client is deleting the entry. Changes to {@link #GONE} when the entry is deleted or its session has ended. */
         DELETING,
-        /** The registration has ended. Closing the registry leads here from every state. */
+        /** The registration has ended. Closing the registry moves a registration to this state from any other. */
         GONE
     }
 
@@ -96,8 +96,8 @@ public final class Registration {
     private volatile @Nullable StoredEntry storedEntry;
 
     /**
-     * A cell of an older release cannot store that an instance is down or draining, so the client deletes the entry instead. This field
-     * then holds the {@link EntryContent} that could not be stored. Otherwise it is null.
+     * The content that the cell was too old to store, or null if there is none. An older release cannot mark an instance as down or
+     * draining, so the client deletes the entry instead and remembers the intended content here.
      */
     private @Nullable EntryContent contentUnsupportedByCell;
 
@@ -195,8 +195,8 @@ public final class Registration {
      * Reports whether the instance should get traffic. The client also uses this {@link Health} whenever it has to register again.
      * Completes like {@link #registered()}. An instance that an operator has drained gets no traffic, whatever it reports.
      *
-     * <p>A cell of an older release cannot store a health status, nor can one whose upgrade is not finished. In such a cell, the instance
-     * is deregistered while it is not up.
+     * <p>A cell cannot store a health status if it runs an older release or has not finished upgrading. With such a cell, the client
+     * deregisters the instance for as long as the instance is down or draining.
      */
     public Future<Void> report(Health health) {
         return changeWantedContent(before -> new EntryContent(before.instance(), health));
@@ -214,8 +214,8 @@ public final class Registration {
 
     /**
      * Deregisters the instance. Completes when the cell no longer has this registration. An entry that another session has registered in
-     * the meantime is kept. Fails if the cell still refuses the deletion when the call times out. Even then, the client keeps retrying as
-     * long as the session lives.
+     * the meantime is kept. If the cell refuses the deletion, the client retries, and the future fails if the refusals continue until the
+     * operation timeout. Even after that, the client keeps retrying as long as the session lives.
      */
     public Future<Void> deregister() {
         registry.forget(this);
@@ -304,9 +304,9 @@ public final class Registration {
     }
 
     /**
-     * Reconciles this registration with the entry that a query has read from the cell, or null if there was none. A deleted or changed
-     * entry is written again, unless another session has taken it over. {@code changeCountAtQuery} is the value of {@link #changeCount}
-     * when the query was sent.
+     * Reconciles this registration with its entry as a query found it in the cell. {@code entryInCell} is null if the query found no entry.
+     * A deleted or changed entry is written again, unless another session has taken it over. {@code changeCountAtQuery} is the value of
+     * {@link #changeCount} when the query was sent.
      */
     void compareWithCell(long changeCountAtQuery, @Nullable ServiceInstance entryInCell) {
         if (changeCountAtQuery != changeCount || (state != State.IDLE && state != State.TAKEN_OVER)) {
@@ -322,8 +322,8 @@ public final class Registration {
         } else if (current != null
                 && entryInCell != null
                 && !entryInCell.session().equals(current.session().id())) {
-            // Most likely a second program has the same client name. Leave the entry to it, or the two would take it
-            // from each other forever.
+            // Let the other session keep the entry. It most likely belongs to a second program with the same client
+            // name, and if both programs re-registered, they would overwrite each other forever.
             state = State.TAKEN_OVER;
             cancelRetryTimer();
             markEntryLost(new InstanceTakenException(
@@ -398,9 +398,9 @@ public final class Registration {
     /**
      * Returns the {@link EntryContent} to send next, which is normally {@link #wantedContent}.
      *
-     * <p>If the cell has refused the new {@link Instance}, a changed {@link Health} is sent with the old instance, because the cell accepts
-     * a change of health even when it is full. The exception is an instance that is up at a new address: traffic must not go to the old
-     * one.
+     * <p>If the cell has refused an update of the {@link Instance} and the {@link Health} has changed too, returns the old instance with
+     * the new health, because even a full cell accepts a health change. This fallback is not used if the address has changed and the new
+     * health is up, since reporting the old instance as up would send traffic to the wrong address.
      */
     private EntryContent contentToSend() {
         StoredEntry current = storedEntry;
@@ -446,8 +446,8 @@ public final class Registration {
      * Deletes the entry of an instance that is down or draining. This is the fallback for an older cell that cannot store a health status.
      */
     private void deleteEntryInsteadOfStoringHealth(EntryContent content) {
-        // Earlier attempts need no retry to learn their outcome: a cell that cannot store a health status refuses them
-        // too.
+        // Stop retrying any earlier attempt whose outcome was unknown. It carried the same health status, which this
+        // cell cannot store, so it cannot have succeeded.
         attemptWithUnknownOutcome = null;
         StoredEntry previous = storedEntry;
         storedEntry = null;
@@ -492,7 +492,8 @@ public final class Registration {
     }
 
     /**
-     * Completes the futures of all waiting callers. The list is emptied first, because a handler may call this registration and add to it.
+     * Completes the futures of all waiting callers. Clears {@link #waitingCallers} first, because a completion handler may call back into
+     * this registration and add a new waiter.
      */
     private void completeWaitingCallers(Consumer<Promise<Void>> action) {
         List<Promise<Void>> all = List.copyOf(waitingCallers);

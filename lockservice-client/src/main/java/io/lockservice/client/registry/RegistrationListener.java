@@ -11,16 +11,16 @@ public interface RegistrationListener {
     default void registered(Registration registration) {}
 
     /**
-     * Other programs no longer find the instance: the session expired ({@code session-expired}), somebody deleted the entry
-     * ({@code registration-lost}), or another session has registered it ({@link InstanceTakenException}). It is registered
-     * again as soon as possible; after an {@link InstanceTakenException} that is when the other registration is gone.
+     * Called when the registration is lost, which means that other programs no longer find the instance. Either the session expired
+     * ({@code session-expired}), somebody deleted the entry ({@code registration-lost}), or another session took the entry over
+     * ({@link InstanceTakenException}). The registry registers the instance again as soon as possible. After a takeover, it first waits
+     * until the other session's entry is gone.
      */
     default void lost(Registration registration, LockServiceException reason) {}
 
     /**
-     * The cell refused the registration: {@link InstanceTakenException} if it belongs to another client, otherwise
-     * {@code reason} says what is wrong. The registry retries with increasing pauses and does not report the same reason
-     * twice in a row.
+     * Called when the cell refuses the registration. {@code reason} says why; it is an {@link InstanceTakenException} if another client has
+     * registered the same instance. The registry retries with backoff, and does not report the same reason twice in a row.
      */
     default void refused(Registration registration, LockServiceException reason) {}
 }

@@ -194,8 +194,8 @@ public final class Service implements AutoCloseable {
     private void onPollAnswered(ServiceChange change, long sentAtNanos, long waitMs) {
         consecutiveFailures = 0;
         lastFailure = null;
-        // ageMs() needs the time at which the cell sent this response. Use the current time, but at most the long
-        // poll's deadline: if this process was paused, an old response must not look fresh.
+        // Estimate when the cell sent this response, for ageMs(): now, or at the long poll's deadline if that is
+        // earlier. The cap keeps a response that sat unread during a process pause from looking fresh.
         long waitedNanos = Math.min(nowNanos() - sentAtNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
         applyChange(change, sentAtNanos + waitedNanos);
         long gapMs = MIN_POLL_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(nowNanos() - sentAtNanos);

@@ -12,8 +12,10 @@ public interface ShardOwner {
      * once, or do the shard's work itself: the thread is interrupted when the ownership ends.
      *
      * @param shard the number of the shard, from 0
-     * @param leadership has a fencing token that is larger than that of every earlier owner. Send the token with each write for this shard
-     * @throws Exception is logged. The shard is then revoked, and this program gets it again after a pause
+     * @param leadership provides the fencing token, which is larger than that of every earlier owner. Send the token with each write for
+     *     this shard
+     * @throws Exception if the work fails. The exception is logged, the shard is revoked, and this program reacquires the shard after a
+     *     pause
      */
     void acquired(int shard, Leadership leadership) throws Exception;
 
@@ -21,10 +23,10 @@ public interface ShardOwner {
      * Called when this program must stop working on the shard. It is called once for each call of {@link #acquired}, and only after that
      * call has returned.
      *
-     * <p>The next owner waits until this method has returned. The wait is limited to the time that remained of this program's lease when
-     * its ownership ended. If the shard's lock is already lost, the next owner does not wait.
+     * <p>The next owner waits until this method has returned, but no longer than the time that was left on this program's lease when the
+     * ownership ended. If the shard's lock is already lost, the next owner does not wait.
      *
-     * @throws Exception is logged, and the shard is handed over anyway
+     * @throws Exception if stopping fails. The exception is logged, and the shard is handed over anyway
      */
     void revoked(int shard) throws Exception;
 }

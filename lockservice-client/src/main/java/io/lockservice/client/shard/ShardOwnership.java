@@ -48,8 +48,8 @@ public final class ShardOwnership implements AutoCloseable {
     }
 
     /**
-     * Makes this program a member until it closes the result or the client. Returns at once, and keeps trying while the cell
-     * does not answer or another program has the same id.
+     * Joins the group of shard owners. This program stays a member until the returned object or {@code client} is closed. Returns at
+     * once, and keeps trying while the cell does not answer or another program has the same id.
      *
      * @param directory the same for all members, and used for nothing else
      * @param shards how many shards there are, 1 to {@link #MAX_SHARDS}; the same for all members
@@ -82,7 +82,8 @@ public final class ShardOwnership implements AutoCloseable {
     /**
      * Completes when this program is a member. It gets its shards later, when their previous owners release them.
      *
-     * @return fails with {@code shards-differ} if the directory has another number of shards; the program then does not join
+     * @return a future that fails with {@code shards-differ} if the directory was set up with a different number of shards. In that case
+     *     the program does not join
      */
     public Future<Void> joined() {
         return client.loop().call(() -> joined);
@@ -104,8 +105,8 @@ public final class ShardOwnership implements AutoCloseable {
     /**
      * Changes this member's weight, 0 to 65,535. Keeps trying while the cell does not answer.
      *
-     * @return completes when the shards are assigned by the new weight, and this program has stopped working on the shards that it gives
-     *     up. Do not wait for that in a method of {@link ShardOwner}
+     * @return a future that completes when the shard assignment reflects the new weight, and this program has stopped working on the shards
+     *     that it gives up. Do not wait for this future in a {@link ShardOwner} callback
      */
     public Future<Void> setWeight(int weight) {
         ShardOptions.checkWeight(weight);
@@ -123,8 +124,8 @@ public final class ShardOwnership implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in the owner's methods, it starts
-     * the shutdown and returns at once.
+     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or from a {@link ShardOwner} callback,
+     * it starts the shutdown and returns at once.
      */
     @Override
     public void close() {

@@ -10,8 +10,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * Thread-safe.
  *
  * <p>If the cell does not answer, {@code extend} throws {@code LockException}, and {@code unlock} returns after 3 s while the client
- * retries the release. A late {@code unlock} never releases somebody else's lock. The {@code lockAtLeastFor} of an {@code extend} may be at
- * most one day, and at most the {@code lockAtMostFor} with which the lock was acquired.
+ * retries the release. A late {@code unlock} never releases somebody else's lock. The {@code lockAtLeastFor} passed to {@code extend} must
+ * not exceed the lock's original {@code lockAtMostFor} or one day, whichever is shorter.
  */
 public final class FencedSimpleLock extends AbstractSimpleLock {
     private final LockServiceLockProvider provider;
@@ -45,8 +45,8 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     }
 
     /**
-     * Whether the lock is certainly still held. It is false once {@code lockAtMostFor} is over, and for an extended lock also while the
-     * client cannot renew its lease in time.
+     * Whether the lock is certainly still held. Returns false once {@code lockAtMostFor} has elapsed. An extended lock
+     * relies on keep-alives, so after an extension this also returns false whenever the client has not renewed the lease in time.
      *
      * <p>The method sends no request. It uses this program's clock, and includes time during which the machine was suspended.
      */

@@ -26,18 +26,17 @@ import net.javacrumbs.shedlock.support.LockException;
  * this program dies or its wall clock changes:
  *
  * <ul>
- *   <li><b>lockAtMostFor</b>: every lock has a session of its own, with this time as its lease, but at most a day.
- *       If its holder is paused, cut off or dead,
- *       the lock stays held, but only for this time. A running program releases the lock on time. Otherwise the cell may release it up to
- *       one second late, and a leader change can add up to 35 s.
- *   <li><b>lockAtLeastFor</b>: if a lock is unlocked earlier, the cell releases it when this time is over, even if the
- *       program has ended by then.
+ *   <li><b>lockAtMostFor</b>: every lock has its own session, whose lease is lockAtMostFor, capped at one day. A running program releases
+ *       the lock on time. If the holder is paused, partitioned or dead, the lock stays held until the cell expires the lease. The expiry
+ *       may be up to one second late, and a leader change can add up to 35 s.
+ *   <li><b>lockAtLeastFor</b>: if a task unlocks early, the cell keeps the lock held until lockAtLeastFor has elapsed and then releases it,
+ *       even if the program has ended by then.
  *   <li><b>extend</b>: extends the lease if the lock is still held; otherwise the lock stays lost. Beyond the first
  *       lockAtMostFor, the lock lasts only as long as this program runs and sends keep-alives.
  * </ul>
  *
- * <p>A lock excludes other tasks only as long as it lasts. To refuse writes of a task that was paused longer than that, check
- * the token of its lock: {@link FencedSimpleLock#token()}.
+ * <p>A paused task may resume after its lock has expired and passed to another task. To reject the paused task's writes, check the
+ * fencing token: {@link FencedSimpleLock#token()}.
  *
  * <p>Close the client after the tasks have finished. Closing waits for releases that are in flight. It does not release the lock of a task
  * that still runs, so that lock stays for lockAtMostFor.
@@ -123,7 +122,8 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
 
     /**
      * Releases the lock now, or at {@code releaseAtNanos} if that is later. Does not throw if the cell does not respond, because that could
-     * hide an exception of the caller's task. The release is retried, and at the latest the lock ends with its lease.
+     * hide an exception thrown by the caller's task. The client retries the release. If no retry succeeds, the lock is freed when its lease
+     * expires.
      */
     void unlock(TimedHold hold, long releaseAtNanos) {
         BlockingCall<Void> releasing = startOnLoop(() -> hold.release(releaseAtNanos));

@@ -13,16 +13,15 @@ import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.util.CheckedCallable;
 
 /**
- * A lock registry for Spring Integration that keeps its locks in a cell. Use it for aggregators, {@code executeLocked}, and
- * leader election with {@code LockRegistryLeaderInitiator}. That class checks its lock at every heartbeat, which needs no request to the
- * cell.
+ * A lock registry for Spring Integration that keeps its locks in a cell. Use it for aggregators, {@code executeLocked}, and leader election
+ * with {@code LockRegistryLeaderInitiator}. The initiator checks its lock at every heartbeat; this check sends no request to the cell.
  *
- * <p>The locks are {@link ThreadLocks} with a session of their own. {@link #close()} ends the session, as {@link ThreadLocks#close()}
- * does. Thread-safe, but not for event loops.
+ * <p>The locks are {@link ThreadLocks} with a session of their own. {@link #close()} ends the session, as {@link ThreadLocks#close()} does.
+ * Make {@code close()} the bean's destroy method. Thread-safe, but not for event loops.
  *
- * <p>Make {@code close()} the bean's destroy method. Spring's {@code LockRegistryLeaderInitiator} learns of a lost lock only at its next
- * heartbeat, and unlocks before your tasks have ended. After its session was in jeopardy, its {@code stop()} and {@code yield()} can leave
- * the lock held. So prefer the election of the Spring Boot starter, or {@code LeaderElection}.
+ * <p>For leader election, prefer the Spring Boot starter's election or {@code LeaderElection}. Spring's {@code LockRegistryLeaderInitiator}
+ * notices a lost lock only at its next heartbeat, and unlocks before your tasks have ended. Also, the initiator's {@code stop()} and
+ * {@code yield()} can leave the lock held if the session has been in jeopardy (its lease ran out without an answer from the cell).
  */
 public final class LockServiceLockRegistry implements ExpirableLockRegistry<ThreadLock>, AutoCloseable {
     private final ThreadLocks locks;
@@ -56,8 +55,8 @@ public final class LockServiceLockRegistry implements ExpirableLockRegistry<Thre
     }
 
     /**
-     * Runs {@code work} while holding the lock of this key. If the work fails, throws its exception. If the lock was also lost, the loss is
-     * added to it as a suppressed exception.
+     * Runs {@code work} while holding the lock for this key. An exception from {@code work} is rethrown. If the lock was lost as well, that
+     * exception carries a suppressed exception that reports the loss.
      */
     @Override
     public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> work)

@@ -53,8 +53,8 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
     }
 
     /**
-     * Registers the application when its web server starts. Resets the port first, because a restarted server may have another one, and
-     * Spring Cloud would keep the old one.
+     * Registers the application when its web server starts. First clears the port that Spring Cloud has cached, because a restarted server
+     * may listen on a different port.
      */
     @Override
     public void onApplicationEvent(WebServerInitializedEvent event) {

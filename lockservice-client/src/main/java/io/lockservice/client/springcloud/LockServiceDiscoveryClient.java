@@ -13,8 +13,8 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  * call for a name queries the cell and waits. Later calls are lookups in memory, which never wait or fail, even while the
  * cell is unreachable.
  *
- * <p>Thread-safe. A call that has to query the cell throws {@code IllegalStateException} on an event loop. It still starts the
- * query, so that a later call finds the result. If the cell cannot be queried or does not respond in time, the call throws a
+ * <p>Thread-safe. On an event loop, a call that needs to query the cell throws {@code IllegalStateException} instead of blocking. The query
+ * is started anyway, so that a later call finds the result. If the cell cannot be queried or does not respond in time, the call throws a
  * {@link LockServiceException}. So an empty result always means that the service has no instances.
  */
 public final class LockServiceDiscoveryClient implements DiscoveryClient {

@@ -31,7 +31,7 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
         return of(registry, DEFAULT_ORDER);
     }
 
-    /** Creates a client with a position among several discovery clients; the smallest {@code order} comes first. */
+    /** Creates a client with the given order. If there are several discovery clients, Spring asks the one with the lowest order first. */
     public static LockServiceReactiveDiscoveryClient of(NameRegistry registry, int order) {
         return new LockServiceReactiveDiscoveryClient(registry, order);
     }
@@ -68,8 +68,8 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
     }
 
     /**
-     * Runs a query of the cell, and emits the result on Reactor's parallel scheduler. A worker thread hands the result to that scheduler.
-     * The client's event loop must not do so, because a slow subscriber or a blocking scheduler would delay its keep-alives.
+     * Queries the cell and emits the result on Reactor's parallel scheduler. The result passes through a worker thread first, so that a
+     * slow subscriber or a blocking scheduler cannot stall the client's event loop and delay keep-alives.
      */
     private <T> Mono<T> queryCell(Supplier<Future<T>> query) {
         return Mono.fromCompletionStage(() -> query.get().toCompletionStage())

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Service registration for Spring Cloud, based on a {@link NameRegistry}. The registry registers an instance again whenever the cell has
- * lost it, until it is deregistered. So {@link #register} does not wait, and an application starts even while the cell is unreachable.
+ * Service registration for Spring Cloud, based on a {@link NameRegistry}. {@link #register} does not wait for the cell, so an application
+ * can start even while the cell is unreachable. Until an instance is deregistered, the registry registers it again whenever its entry in
+ * the cell is lost.
  *
  * <p>An instance is up if both its operator ({@link #setStatus}) and its application ({@link #report}) say so. Spring's status {@code DOWN}
  * is stored in the cell as {@code down}, and {@code OUT_OF_SERVICE} as {@code draining}.
@@ -85,7 +86,10 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         return of(registry, DEFAULT_WAIT_MS);
     }
 
-    /** Creates a registry that waits at most {@code waitMs} for a deregistration: at least 1, and no longer than 10 s. */
+    /**
+     * Creates a registry that waits at most {@code waitMs} for a deregistration. {@code waitMs} must be at least 1. The wait is capped at
+     * 10 s, even if the value is larger.
+     */
     public static LockServiceServiceRegistry of(NameRegistry registry, long waitMs) {
         return new LockServiceServiceRegistry(registry, waitMs);
     }
@@ -95,7 +99,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
      * ignored.
      *
      * @throws IllegalArgumentException if the service or instance id is not a valid name
-     * @throws IllegalStateException if other code has registered the instance with the same {@link NameRegistry}, or that is closed
+     * @throws IllegalStateException if the underlying {@link NameRegistry} is closed, or other code has already used it to register this
+     *     instance
      */
     @Override
     public synchronized void register(@Nullable LockServiceRegistration registration) {
@@ -135,7 +140,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /**
      * Reports the instance as draining, and waits until the cell has stored that status, up to a time limit.
      *
-     * @return whether callers may have found the instance. False if it is not registered, or was never up since it was registered
+     * @return whether other programs may have discovered the instance: true if it is registered and has been up at some point since its
+     *     registration
      */
     public boolean drain(LockServiceRegistration registration, String reason) {
         RegisteredInstance entry;

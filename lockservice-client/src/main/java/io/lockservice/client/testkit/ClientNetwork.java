@@ -60,8 +60,8 @@ public final class ClientNetwork {
     }
 
     /**
-     * Returns new options for a client that connects only through this network. In a {@linkplain
-     * LockServiceCell.Builder#secured secured} cell they have a certificate, and the principal is the network's name.
+     * Returns new options for a client that connects only through this network. In a {@linkplain LockServiceCell.Builder#secured secured}
+     * cell, the options include a client certificate whose principal is this network's name.
      */
     public ClientOptions clientOptions() {
         return Identities.options(config, name, urls()).addressTranslator(this::toProxyAddress);
@@ -86,7 +86,7 @@ public final class ClientNetwork {
 
     /**
      * Holds back all traffic in both directions until {@link #heal()}. Connections are still accepted but stay silent. As with TCP, the
-     * data sent during the partition arrives after it.
+     * data sent during the partition arrives once the partition heals.
      */
     public void partition(int... replicas) {
         changeConditions(now -> new NetworkConditions(true, now.delayMs()), replicas);
