@@ -41,7 +41,9 @@ final class WritePath {
     private final ProposedWrites proposedWrites;
     private final ReadIndex readIndex;
 
-    /** For each replica id, the incarnation of the process that sent the latest write. */
+    /**
+     * For each replica id, the incarnation in that replica's latest write. An incarnation is a number that identifies one run of a replica.
+     */
     private final Map<Integer, Long> lastIncarnationByReplica = new HashMap<>();
 
     WritePath(
@@ -65,7 +67,10 @@ final class WritePath {
         this.readIndex = readIndex;
     }
 
-    /** Refuses a write that has reached the leader, holds it back, or proposes it once no client caches what it changes. */
+    /**
+     * Handles a write that has reached the leader. The write is refused, held back, or proposed once clients have invalidated their cached
+     * copies of the affected nodes.
+     */
     void admit(PendingCall write) {
         RequestId requestId = write.requestId();
         dropCallsOfPreviousProcess(requestId);
@@ -74,8 +79,8 @@ final class WritePath {
                 || (hasOutdatedIncarnation(requestId) && host.renumber(requestId))) {
             return;
         } else if (OLD_REQUEST_ID_REFUSAL.equals(refused)) {
-            // This is a retry with the old request id. Ask the sending replica again to use a new id, because it may
-            // have missed that message.
+            // The sending replica was asked to resend this call under a new request id, but this retry still has the
+            // old one. Ask again, in case the first message was lost.
             host.renumber(requestId);
             return;
         }
@@ -97,9 +102,9 @@ final class WritePath {
     /**
      * Whether this is a new write that the state machine would refuse for lack of permission.
      *
-     * <p>Usually the state machine refuses such a write, after replication. The leader checks earlier in two cases. If any client caches,
-     * an unauthorized write must not invalidate its cache. If admission control refuses the write, an unauthorized caller must not see that
-     * refusal, which could reveal how full a directory is.
+     * <p>Normally the permission is checked only by the state machine, after replication. The leader checks it up front in two cases. The
+     * first is when any client uses caching, so that an unauthorized write cannot invalidate caches. The second is when admission control
+     * refuses the write, so that an unauthorized caller cannot learn from the refusal how full a directory is.
      */
     private boolean isUnauthorized(PendingCall write) {
         return state.refusalOfCaller(write.call()) != null
@@ -118,18 +123,20 @@ final class WritePath {
     }
 
     /**
-     * Whether the cell has executed a call from a higher incarnation of the sending replica. If so, the cell executes no call of the
-     * incarnation in {@code requestId}.
+     * Whether the incarnation (the number of the sending replica's process) in {@code requestId} is outdated. Once the cell has executed a
+     * call from a higher incarnation of a replica, it no longer executes calls from lower ones.
      */
     private boolean hasOutdatedIncarnation(RequestId requestId) {
         return state.incarnationOf(requestId.replicaId()) > requestId.incarnation();
     }
 
     /**
-     * Drops the waiting calls of a replica's previous process, if the replica has restarted with a lower incarnation number. The cell keeps
-     * outcomes only for a replica's highest incarnation, so executing one of the old calls would discard the outcomes of the new process.
+     * Drops the waiting calls of a replica's previous process if the new process has a lower incarnation (the number that identifies one
+     * run of a replica). To deduplicate retries, the cell stores the outcomes of calls, but only for each replica's highest incarnation. An
+     * old call has the higher incarnation here, so executing it would discard the outcomes stored for the new process.
      *
-     * <p>The number falls if the replica gets a new data directory while its clock is behind.
+     * <p>The incarnation normally increases with each restart. It can decrease if the replica gets a new data directory while its clock is
+     * behind.
      */
     private void dropCallsOfPreviousProcess(RequestId requestId) {
         Long last = lastIncarnationByReplica.put(requestId.replicaId(), requestId.incarnation());
@@ -145,8 +152,8 @@ final class WritePath {
     /**
      * Refuses the write if {@code problem} is not null, and remembers the refusal so that no retry is executed either.
      *
-     * <p>A duplicate of a write that was already executed is not refused, but left unanswered. Its replica then retries, and gets the
-     * stored outcome once the leader has capacity.
+     * <p>A duplicate of a write that was already executed is left unanswered, because a refusal would wrongly tell the client that the
+     * write had failed. The sending replica then retries, and gets the stored outcome once the leader has capacity.
      */
     private void refuseIfProblem(PendingCall write, @Nullable Problem problem) {
         if (problem != null && !state.isRepeat(write.requestId(), write.call())) {
@@ -173,8 +180,8 @@ final class WritePath {
         }
         write = write == null ? chunkScheduler.remove(key) : write;
         if (write != null && wasSkippedAsPossibleDuplicate(write, reply) && host.renumber(write.requestId())) {
-            // Remember to refuse the old request id. The sending replica uses it again if it misses the message that
-            // asks for a new id.
+            // The sending replica has just been asked to resend the call under a new request id. Record a refusal for
+            // the current id, because the replica will retry with that id if the message is lost.
             refusals.put(key, OLD_REQUEST_ID_REFUSAL);
             return null;
         }
@@ -182,8 +189,9 @@ final class WritePath {
     }
 
     /**
-     * Whether the state machine skipped a new write because it could not tell whether the write was a duplicate. This happens if the write
-     * was overtaken in the log by too many later calls, or by a call from a higher incarnation of its replica.
+     * Whether the state machine skipped a new write because it could not tell whether the write was a duplicate. This happens if too many
+     * later calls reached the log ahead of the write, or if a call with a higher incarnation (the number that identifies one run of the
+     * sending replica) did.
      */
     private static boolean wasSkippedAsPossibleDuplicate(PendingCall write, Reply reply) {
         return write.isNew()

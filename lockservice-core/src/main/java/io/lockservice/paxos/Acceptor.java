@@ -15,15 +15,15 @@ import java.util.List;
 /**
  * The acceptor: remembers the largest proposal number it has seen, rejects lower ones, and reports what it accepted.
  *
- * <p>It also grants the leader's lease ("Paxos Made Live", section 5.2): after it acknowledged a leader's number, it
- * promises no number to another replica until the lease is over on its own clock. Each acknowledgement says how long
- * the lease is, because that varies, see {@link LeaseLength}. After a restart the acceptor does not know when it last
- * granted a lease, so it assumes that the longest one has just begun.
+ * <p>It also grants the leader's lease ("Paxos Made Live", section 5.2). After acknowledging a leader's proposal number, the acceptor makes
+ * no promise to any other replica until the lease has expired by the acceptor's clock. Lease lengths vary (see {@link LeaseLength}), so
+ * each acknowledgement states the length granted. After a restart the acceptor does not know when it last granted a lease, so it assumes
+ * that a lease of the maximum length has just begun.
  */
 final class Acceptor {
     /**
-     * An acceptor ignores a slot that is more than this many slots after the chosen prefix. This limits its memory, and no leader opens so
-     * many slots.
+     * How many slots beyond the chosen prefix an acceptor accepts values for. It ignores later slots, to bound its memory use. No leader
+     * has this many slots in flight.
      */
     private static final long MAX_SLOTS_AHEAD = 100_000;
 
@@ -96,8 +96,8 @@ final class Acceptor {
      */
     void finishRecovery(long earlierLeaseMs, long nowNanos) {
         if (promised.isAbove(journaledPromise)) {
-            // The lease may belong to the proposer of the journaled promise, or to the proposer of the higher number.
-            // Up to version 8, an acceptor could grant the lease to the latter without journaling a promise.
+            // The lease holder is unknown: it may be the proposer of either journaledPromise or promised. Up to version
+            // 8, an acceptor could grant a lease for a higher proposal number without journaling a promise.
             grantLeaseTo(UNKNOWN_HOLDER, earlierLeaseMs, nowNanos);
         } else if (!journaledPromise.equals(ProposalNumber.NONE)) {
             grantLeaseTo(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);
@@ -211,13 +211,14 @@ final class Acceptor {
     }
 
     /**
-     * Grants the lease to {@code leader}. An existing lease of the same leader is never shortened, because the leader may not receive the
-     * new grant and still rely on the old one.
+     * Grants the lease to {@code leader}. An existing lease of the same leader is never shortened, because the new grant may get lost, in
+     * which case the leader keeps relying on the old one.
      */
     private void grantLeaseTo(int leader, long leaseMs, long nowNanos) {
         long endNanos = nowNanos + leaseMs * 1_000_000;
         if (leaseHolder == UNKNOWN_HOLDER) {
-            // The lease from before the restart may belong to this leader, so it must not get shorter.
+            // This leader may hold the lease that was granted before the restart. Assume that it does, so that the code
+            // below cannot shorten that lease.
             leaseHolder = leader;
         }
         if (leaseHolder != leader || endNanos - leaseEndsAtNanos > 0) {
@@ -227,9 +228,8 @@ final class Acceptor {
     }
 
     /**
-     * Whether there is memory for a value after the chosen prefix. A lagging acceptor must not fill its memory with
-     * values that it cannot apply yet. The slots right after the prefix always fit, because otherwise it could not
-     * advance.
+     * Whether there is memory for a value after the chosen prefix. A lagging acceptor must not fill its memory with values that it cannot
+     * apply yet. The slots right after the prefix are exempt from the limit, because the prefix cannot grow without them.
      */
     private boolean hasRoomFor(long slot) {
         return slot <= log.chosenSlot() + settings.getInt(PAXOS_PIPELINE_SLOTS)
@@ -238,10 +238,11 @@ final class Acceptor {
     }
 
     /**
-     * Follows the sender as the leader and grants it the lease, unless a higher proposal number was promised. Returns whether it did.
+     * Accepts the sender as the leader and grants it the lease, unless this acceptor has promised a higher proposal number. Returns whether
+     * the sender was accepted.
      *
-     * <p>If another peer still holds this acceptor's lease, the sender may be an outdated leader. It is then followed only if it
-     * {@linkplain PaxosMessage.Heartbeat#knowsAllBefore knows all slots that were chosen before its term}.
+     * <p>If another peer still holds this acceptor's lease, the sender may be an outdated leader. In that case, the sender is accepted only
+     * if it {@linkplain PaxosMessage.Heartbeat#knowsAllBefore knows all slots that were chosen before its term}.
      */
     private boolean adoptLeader(int from, ProposalNumber number, boolean knowsAllBefore, long nowNanos) {
         if (promised.isAbove(number)) {

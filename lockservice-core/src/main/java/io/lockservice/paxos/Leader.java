@@ -58,8 +58,8 @@ final class Leader {
     private static final long MAX_RECONFIGURE_WAIT_NANOS = 1_000_000_000;
 
     /**
-     * Commands are held up for a configuration change only if a majority of the new voters lags by at most this many slots. Voters that lag
-     * further would not catch up within {@link #MAX_RECONFIGURE_WAIT_NANOS}.
+     * Before a configuration change, the leader pauses new commands to let a majority of the new voters catch up, but only if that majority
+     * is at most this many slots behind. Voters that lag further would not catch up within {@link #MAX_RECONFIGURE_WAIT_NANOS}.
      */
     static final long MAX_RECONFIGURE_LAG_SLOTS = 1_000;
 
@@ -121,9 +121,9 @@ final class Leader {
     /**
      * Called when the configuration chosen in {@code slot} takes effect. Returns whether this replica may continue to lead.
      *
-     * <p>It must still be a voter, and its phase 1 must still be valid. Phase 1 is valid if the acceptors that promised are a majority of
-     * the new configuration. It is also valid if this leader proposed the change, because then no other replica can have proposed anything
-     * under the new configuration.
+     * <p>To continue, the replica must still be a voter, and its phase 1 must still be valid. Phase 1 remains valid if the acceptors that
+     * promised form a majority of the new configuration. Phase 1 also remains valid if this leader proposed the change, because then no
+     * other replica can have proposed anything under the new configuration.
      */
     boolean reconfigured(long slot, long nowNanos) {
         boolean isOwn = proposing && slot > proposer.lastSlot();
@@ -137,8 +137,8 @@ final class Leader {
     }
 
     /**
-     * Whether a configuration change is pending: it is not chosen yet, or a majority of the new voters does not have it
-     * yet. Until then the cell needs the old voters.
+     * Whether a configuration change is pending. A change is pending until it has been chosen and a majority of the new voters has learned
+     * it. While a change is pending, the cell still needs the old voters.
      */
     boolean isReconfiguring() {
         return pendingConfiguration != null
@@ -148,11 +148,11 @@ final class Leader {
 
     /**
      * Proposes the configuration {@code next}, which may differ from the current one by at most one voter. Returns false if another change
-     * is pending. The change is abandoned unless a majority of {@code next} responds from now on. Earlier responses do not count, because a
-     * replica may have died since.
+     * is pending. The change is abandoned unless a majority of {@code next} responds after this call. Earlier responses do not count,
+     * because a replica may have died since.
      *
-     * @param anyway use the last reports of the followers instead of waiting for responses. If no majority of {@code next} is running, the
-     *     cell stops until there is one
+     * @param anyway whether to rely on the followers' last reports instead of waiting for new responses. If a majority of {@code next} is
+     *     not actually running, the cell becomes unavailable until a majority is up
      */
     boolean reconfigure(Configuration next, boolean anyway, long nowNanos) {
         if (isReconfiguring()) {
@@ -168,7 +168,7 @@ final class Leader {
 
     /**
      * Whether a majority of {@code next} has the whole log, which is required before that configuration is proposed. The overlap of old and
-     * new majorities does not ensure this: the shared voter may have accepted the last slot but lack earlier ones.
+     * new majorities does not ensure this: a voter that is in both majorities may have accepted the last slot but lack earlier ones.
      */
     private boolean isLogKnownToMajorityOf(Configuration next) {
         return openSlots.isEmpty() && slotKnownToQuorumOf(next) >= nextSlot - 1;
@@ -189,8 +189,7 @@ final class Leader {
     /**
      * The Paxos roles of this replica, and the state with which a new leader starts.
      *
-     * @param sureNanos when this replica, as a candidate, first asked for promises. It is certain that no later leader had been elected by
-     *     that instant
+     * @param sureNanos when this replica, as a candidate, first asked for promises. No later leader can have been elected before that time
      */
     record Parts(Acceptor acceptor, Learner learner, Proposer proposer, long chosenSlot, long sureNanos) {}
 
@@ -198,14 +197,14 @@ final class Leader {
         return number;
     }
 
-    /** Whether this leader may propose. It may once it has learned every slot that its acceptors reported as chosen. */
+    /** Whether this leader may propose, which is the case once it has learned every slot that its acceptors reported as chosen. */
     boolean isProposing() {
         return proposing;
     }
 
     /**
-     * Queues a command for one of the next slots. Returns false if the queue is full. A command that is not urgent waits for another
-     * command or for the next {@link #tick}, so that it can share a slot.
+     * Queues a command for one of the next slots. Returns false if the queue is full. A non-urgent command is delayed until another command
+     * arrives or the next {@link #tick} runs, so that several commands can be batched into one slot.
      */
     boolean propose(byte[] command, boolean isUrgent, int work) {
         return queue.offer(command, isUrgent, work);
@@ -253,10 +252,10 @@ final class Leader {
     }
 
     /**
-     * Tells the followers about newly chosen slots, if no proposal is about to tell them. Otherwise a watch or a read at a follower would
-     * see a write only after the next heartbeat.
+     * Tells the followers about newly chosen slots, unless an upcoming proposal will carry that information. Without this announcement, a
+     * watch or a read at a follower would see a write only after the next heartbeat.
      *
-     * <p>The message asks for no answer, because the followers have just renewed the lease when they accepted the value.
+     * <p>The message asks for no answer, because the followers renewed the lease a moment ago by accepting the value.
      */
     private void announceChosenSlots(long nowNanos) {
         boolean hasUnannouncedSlots =
@@ -395,7 +394,8 @@ final class Leader {
         if (pendingConfiguration != null && nowNanos - reconfigurationRequestedAtNanos >= MAX_RECONFIGURE_WAIT_NANOS) {
             pendingConfiguration = null;
         }
-        // A pending configuration change depends on how far the followers are, so ask them at every check.
+        // While a configuration change is pending, send heartbeats on every tick: the change waits for the followers to
+        // catch up, and their answers report their progress.
         if (pendingConfiguration != null || nowNanos - lastHeartbeatAtNanos >= heartbeatMs() * 1_000_000) {
             sendHeartbeats(nowNanos);
         }
@@ -473,7 +473,7 @@ final class Leader {
         return chosenSlot >= proposer.lastSlot();
     }
 
-    /** The latest moment for which a majority has confirmed that this replica led. */
+    /** Returns the latest time at which this replica is known to have been the leader, as confirmed by a majority. */
     long leadershipConfirmedAtNanos() {
         return rounds.confirmedNanos();
     }
@@ -483,7 +483,7 @@ final class Leader {
         return rounds.unsureNanos(nowNanos) == 0;
     }
 
-    /** How long ago this replica was last certain that no other one can lead; 0 if it is certain now. */
+    /** Returns the time since this replica was last certain that no other replica could lead, or 0 while it holds the lease. */
     long nanosWithoutLease(long nowNanos) {
         return rounds.unsureNanos(nowNanos);
     }
@@ -503,9 +503,9 @@ final class Leader {
      * Whether this new leader still cannot propose, because it has tried for longer than a lease to learn a slot that an acceptor reported
      * as chosen.
      *
-     * <p>The leader should then resign. There are two causes. The acceptor may have restarted and forgotten that the slot is chosen, so
-     * that it takes a new phase 1 to find the value. Or the link from the acceptor is slow, so that the cell would be unavailable until the
-     * whole missing log has arrived.
+     * <p>The leader should then resign. There are two possible causes. Either the acceptor has restarted and forgotten that the slot is
+     * chosen, and only a new phase 1 can recover the value. Or the link from the acceptor is slow, and waiting for all the missing entries
+     * would keep the cell unavailable.
      */
     boolean isStuckCatchingUp(long nowNanos) {
         return !proposing
@@ -540,7 +540,10 @@ final class Leader {
         return followers.canLead(replica, chosenSlot);
     }
 
-    /** Returns the end of the shortest chosen prefix that the followers have reported. {@link Long#MAX_VALUE} if there are no followers. */
+    /**
+     * Returns the slot up to which the slowest follower has reported the log as chosen, or {@link Long#MAX_VALUE} if there are no
+     * followers.
+     */
     long slowestFollowerSlot() {
         return followers.slowestSlot();
     }

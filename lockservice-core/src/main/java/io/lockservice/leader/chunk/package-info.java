@@ -1,26 +1,35 @@
 /**
  * Proposes large work in chunks, and holds back the calls that depend on it.
  *
- * <p>A chunk is a command in the log that does a limited part of the work, so that each step of a replica stays short. A recursive request,
- * and the deletion of a contended lock, take effect and are answered with their last chunk. A recursive request checks the caller's right
- * to every node before it changes one. The deletion of a contended lock takes the lock from the holders before the waiters. The end of a
- * session takes effect with its first command, and chunks remove its locks and ephemeral nodes. Chunks also grant a lock to many waiters,
- * deliver events to many watchers, and tell the sessions of a new leader. While events are queued, a chunk only delivers them.
+ * <p>A chunk is a command in the log that does a limited part of the work, so that each step of a replica stays short. Chunks are used as
+ * follows:
  *
- * <p>No read is cacheable while a chunk has nodes to change. A write that is in the log already and conflicts with unfinished chunks does
- * nothing, and the leader proposes it again. A call that is not held back gets the same reply before and after the remaining chunks
- * ({@code RandomConflictsTest}), except that a node that is being deleted stays in its parent's child count until the last chunk.
+ * <ul>
+ *   <li>A recursive request checks the caller's permission on every node before changing any. The request takes effect, and is answered,
+ *       when its last chunk is applied.
+ *   <li>Deleting a contended lock removes first the holders and then the waiters. The deletion also takes effect, and is answered, when its
+ *       last chunk is applied.
+ *   <li>Ending a session takes effect with the first command. Chunks then remove the session's locks and ephemeral nodes.
+ *   <li>Chunks also grant a lock to many waiters, deliver events to many watchers, and notify sessions that the leader has changed. While
+ *       events are queued, a chunk delivers events and does nothing else.
+ * </ul>
  *
- * <p>{@code StepBudget}, {@code CommandQueue}, {@code Learner} and {@code Reads} limit other work without agreement among the replicas.
+ * <p>Clients may not cache any read while chunks still have nodes to change. If a write that is already in the log conflicts with
+ * unfinished chunks, it is applied as a no-op and the leader proposes it again. A call that is not held back gets the same reply whether it
+ * runs before or after the remaining chunks, which {@code RandomConflictsTest} checks. There is one exception: a node that is being deleted
+ * stays in its parent's child count until the last chunk.
+ *
+ * <p>{@code StepBudget}, {@code CommandQueue}, {@code Learner} and {@code Reads} limit other kinds of work locally, without consensus.
  * {@code ShortStepsTest} and {@code ManyClientsTest} measure the work of a step. The following work is not split into chunks:
  *
  * <ul>
- *   <li>A command that must be atomic takes a few microseconds for each holder and waiter: a transaction that deletes a contended lock,
- *       the forced release of a shared lock, a change of ACLs that ends waits, and the removal of a node with its last child or handle.
- *   <li>A step visits each session, key or waiter when a checkpoint starts, a hash table grows, or the digest covers a contended lock.
- *   <li>When the sessions' event queues have used up their share of the heap, one step drops a quarter of their events.
- *   <li>DNS builds its view of one service, and a list of all services is sorted.
- *   <li>A replica closes all affected connections when it stops, or when their credentials become invalid.
+ *   <li>Commands that must be atomic, which take a few microseconds per holder and waiter: a transaction that deletes a contended lock, the
+ *       forced release of a shared lock, an ACL change that removes waiters, and the removal of a node along with its last child or handle.
+ *   <li>Visiting every session, key or waiter when a checkpoint starts, when a hash table grows, or when a contended lock is hashed for the
+ *       state digest.
+ *   <li>Dropping a quarter of the queued events when the sessions' event queues have used up their share of the heap.
+ *   <li>Building the DNS view of one service, and sorting the list of all services.
+ *   <li>Closing all affected connections when a replica stops or when credentials become invalid.
  * </ul>
  */
 @NullMarked

@@ -1,7 +1,7 @@
 /**
  * What a replica knows about the other members of its cell: their versions, links, disk space and heap.
  *
- * <p>Whether they respond and how much of the log they have is known in {@code paxos}.
+ * <p>The package {@code paxos} tracks whether the members respond and how much of the log they have.
  */
 @NullMarked
 package io.lockservice.replica.peers;

@@ -1,7 +1,8 @@
 /**
- * Admission control for all ports of a replica. HTTP, channels and ZooKeeper's port translate their protocols, and hand each request to its
- * {@link io.lockservice.server.admission.Caller}. This package checks access, counts rates, divides each
- * {@link io.lockservice.server.admission.Limit} among the tenants, and writes the audit log and the log of refusals.
+ * Admission control for all ports of a replica. The HTTP, WebSocket and ZooKeeper front ends decode each request and pass it to a
+ * {@link io.lockservice.server.admission.Caller}, which represents one identity on one connection. This package checks access, tracks
+ * request rates, divides each {@link io.lockservice.server.admission.Limit} among the tenants, and writes the audit log and the log of
+ * refusals.
  *
  * <p>Threading: the event loop of the replica.
  */

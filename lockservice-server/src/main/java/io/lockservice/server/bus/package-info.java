@@ -1,6 +1,6 @@
 /**
- * Messages between replicas. They use a clustered Vert.x event bus like a datagram service that may lose messages. The
- * members come from the configuration of the cell and not from discovery.
+ * Messages between replicas. The transport is a clustered Vert.x event bus, which is treated as an unreliable datagram service. The members
+ * come from the configuration of the cell and not from discovery.
  *
  * <p>Addresses and limits for peers belong here. The meaning of a message does not: that is in {@link
  * io.lockservice.replica}.

@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop owns all of this. {@link ReplicaCalls} says what other threads may call.
  */
 public final class ReplicaDriver implements ReplicaCalls {
-    /** If an iteration is this late, the process may have been stalled, and clients may have given up in the meantime. */
+    /** How late a step of the replica must be for the driver to assume a process stall, during which clients may have given up. */
     private static final long STALL_THRESHOLD_NANOS = 250_000_000;
 
     /**
@@ -72,7 +72,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private static final long MAX_STEP_DELAY_AFTER_STALL_MS = 200;
 
-    /** The replica warns if the times that the cell records are at least this far ahead of its own clock. */
+    /** The replica warns if the time in the replicated state is at least this far ahead of the local wall clock. */
     private static final long CLOCK_SKEW_WARNING_MS = 60_000;
 
     /** If a command cannot be applied, the replica stops. This is how long it then waits for its last journal records to become durable. */
@@ -377,14 +377,18 @@ public final class ReplicaDriver implements ReplicaCalls {
         }
     }
 
-    /** Whether this replica is reading a peer's checkpoint into memory, which takes long for a large one. Any thread. */
+    /**
+     * Whether this replica is loading a peer's checkpoint into memory, which can take a long time if the checkpoint is large. Any thread
+     * may call this.
+     */
     public boolean isInstalling() {
         return isInstallingCheckpoint;
     }
 
     /**
-     * Writes a checkpoint, unless this replica's data has diverged from the majority's. No replica may start from diverged data. So a
-     * diverged replica keeps its log, and writes a checkpoint only if a backup is waiting for one.
+     * Handles the replica's request to write a checkpoint. If this replica's data has diverged from the majority's, the request is reported
+     * as refused, so that the replica keeps its log: no replica may start from diverged data. In that case, a checkpoint file is written
+     * only if a backup is waiting for one.
      */
     private void takeCheckpoint(Checkpoint checkpoint, KeptCheckpoints kept) {
         if (!divergenceHandler.keepsLog()) {
@@ -558,7 +562,10 @@ public final class ReplicaDriver implements ReplicaCalls {
         }
     }
 
-    /** Whether to delay the iteration and read the sockets first, because this process was stalled. */
+    /**
+     * Whether to delay the replica's next step because this process was stalled. The delay lets the event loop read the sockets and detect
+     * which clients have disconnected.
+     */
     private boolean shouldReadSocketsFirst() {
         clockMayHaveJumped |= clocks.haveMovedApart();
         boolean wasStalled = clockMayHaveJumped || clocks.nanos() - replica.dueNanos() >= STALL_THRESHOLD_NANOS;

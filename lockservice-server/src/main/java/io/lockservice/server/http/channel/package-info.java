@@ -2,8 +2,8 @@
  * Carries requests on channels: WebSockets with many requests of the HTTP API at once. {@code docs/using/channel.md}
  * describes the messages.
  *
- * <p>The handshake is a resource, {@link io.lockservice.server.http.resource.ChannelResource}. Nothing here depends on
- * what a request asks for, except that keep-alives go first.
+ * <p>{@link io.lockservice.server.http.resource.ChannelResource} handles the WebSocket handshake. This package treats all requests alike,
+ * except that keep-alives have priority.
  */
 @NullMarked
 package io.lockservice.server.http.channel;

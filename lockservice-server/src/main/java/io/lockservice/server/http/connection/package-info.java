@@ -1,6 +1,6 @@
 /**
- * Carries requests on HTTP connections, one after the other. Limits the connections, and the size, time and memory of
- * bodies.
+ * Carries requests on HTTP connections, one after the other. Limits the number of connections, as well as the size, transfer time and
+ * memory use of bodies.
  *
  * <p>Nothing here depends on what a request asks for.
  */

@@ -142,8 +142,8 @@ public final class JournalWriter implements LogStore, AutoCloseable {
      * Calls {@link Journal#read} and passes the entries to {@code answer}. If too many reads are waiting, there is no answer, and the
      * lagging peer asks again.
      *
-     * <p>If the disk cannot return the entries, the answer is empty, as if they had been dropped: the peer then gets a checkpoint or asks
-     * another replica. This replica keeps running, because it has all it needs in memory. Its next start detects the damage.
+     * <p>If the entries cannot be read from disk, the answer is empty, as if the log had been compacted. The peer then gets a checkpoint or
+     * asks another replica. This replica keeps running, because it has all it needs in memory. The damage is detected on the next start.
      */
     @Override
     public void read(long fromSlot, int maxBytes, Consumer<List<LogEntry>> answer) {
@@ -246,8 +246,8 @@ public final class JournalWriter implements LogStore, AutoCloseable {
         Submission first = queue.poll();
         while (first == null) {
             boolean wasClosing = closing;
-            // Set this before checking the queue again. A thread that adds a submission after the check then sees it
-            // and wakes this thread.
+            // Set the flag before polling the queue again, to avoid a lost wakeup: a thread that submits after the poll
+            // will see the flag and unpark the writer.
             isWriterParked = true;
             first = queue.poll();
             if (first == null && wasClosing) {

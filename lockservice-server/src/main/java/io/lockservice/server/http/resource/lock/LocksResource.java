@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@code /v1/locks}: acquires, releases and shows locks. {@code hasTeamRights} says whether callers other than operators can have
- * the permission to force a release. If so, the state machine checks that permission.
+ * Handles {@code /v1/locks}: acquires, releases and shows locks. {@code hasTeamRights} says whether the cell allows non-operators to be
+ * granted permission to force-release a lock. If true, the state machine checks the caller's permission. If false, this handler requires an
+ * operator.
  */
 public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaView replica) {
     /**

@@ -1,7 +1,7 @@
 /**
  * The command {@code lockservice-zookeeper-copy}, which copies a tree of znodes from one ensemble or cell to another. A {@code Copy} reads
- * both trees, makes a plan, checks it for obstacles, and writes it. It needs only requests that ZooKeeper 3.4 has, so either side can be
- * any ZooKeeper or a cell.
+ * both trees, plans the changes, checks that nothing prevents them, and applies them. The command uses only requests that exist in
+ * ZooKeeper 3.4, so the source and the target can each be any ZooKeeper ensemble or a cell.
  */
 @NullMarked
 package io.lockservice.zookeeper.copy;
