@@ -4,6 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.Session.WriteGuard;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +70,8 @@ public final class OwnWrites implements WriteGuard {
             } else {
                 tooMany = true;
             }
-        } else if (operation.key() != null) {
+        } else if (operation.key() != null && (failure == null || Finality.of(failure).settles())) {
+            // Only the cell's verdict counts. After a retry that never reached the log, the first attempt can still be executed.
             unsettled.remove(operation.key());
         }
     }

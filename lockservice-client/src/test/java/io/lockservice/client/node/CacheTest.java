@@ -11,6 +11,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
@@ -279,6 +280,24 @@ class CacheTest {
                 .idempotencyKey(unknown.idempotencyKey())));
         read();
         assertTrue(isCopied());
+    }
+
+    @Test
+    void aRetryThatNeverReachesTheLogLeavesTheOutcomeUnknown() {
+        Operation put = Operation.put("/v1/files/ls/local/x").withBody(Buffer.buffer("2")).idempotencyKey("k");
+        fixture.network.lane(Lane.CALL, ReplicaMode.DEAF);
+        Future<?> write = session.execute(put);
+        fixture.time.advanceMs(11_000);
+        ClientFixture.failure(OutcomeUnknownException.class, write);
+
+        fixture.network.lane(Lane.CALL, ReplicaMode.REFUSING);
+        Future<?> retry = session.execute(put);
+        fixture.time.advanceMs(11_000);
+        ClientFixture.failure(NoLeaderException.class, retry);
+
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
+        read();
+        assertFalse(isCopied(), "the first attempt may still be on its way");
     }
 
     @Test
