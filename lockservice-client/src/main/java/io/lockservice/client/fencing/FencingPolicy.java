@@ -94,7 +94,7 @@ public final class FencingPolicy {
     Optional<ProblemDetails> checkLocally(String lock, List<String> headers) {
         if (headers.size() != 1) {
             String count = headers.isEmpty() ? "no" : "more than one";
-            return Optional.of(ProblemDetails.badHeader("the request has " + count + " headers " + HEADER
+            return Optional.of(ProblemDetails.badHeader("the request has " + count + " header " + HEADER
                     + "; send one, with the sequencer of your lock " + lock));
         }
         Optional<Sequencer> sequencer = Sequencer.parse(headers.get(0));
