@@ -143,11 +143,10 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Finds out whether the lock is still held or was lost. While the session is in jeopardy, this waits until the cell answers or the
-     * session ends.
+     * Finds out whether the lock was lost. While the session is in jeopardy, this waits until the cell answers or the session ends.
      *
-     * @return false if the lock is lost. Fails with a {@link io.lockservice.client.NoLeaderException} if the cell does not answer in time;
-     *     in that case, call this method again
+     * @return false if the lock is lost, and true if it is held or was released. Fails with a
+     *     {@link io.lockservice.client.NoLeaderException} if the cell does not answer in time; in that case, call this method again
      */
     public Future<Boolean> settled() {
         return session.client().loop().call(() -> {
