@@ -191,7 +191,9 @@ public final class Session {
      */
     public boolean isLossKnown(long sinceNanos) {
         Long toldNanos = reportedUnsafeAtNanos;
-        return isClosedByProgram || !applicationListeners.isEmpty() || (toldNanos != null && toldNanos - sinceNanos >= 0);
+        return isClosedByProgram
+                || !applicationListeners.isEmpty()
+                || (toldNanos != null && toldNanos - sinceNanos >= 0);
     }
 
     /** How long {@link #isSafe()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */

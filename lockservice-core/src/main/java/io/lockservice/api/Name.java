@@ -85,7 +85,8 @@ public record Name(String path) implements Comparable<Name> {
      */
     private static boolean exceedsBytes(String text, int start, int end, int bytes) {
         int chars = end - start;
-        return chars > bytes || (chars * MAX_UTF8_BYTES_PER_CHAR > bytes && Utf8.length(text.substring(start, end)) > bytes);
+        return chars > bytes
+                || (chars * MAX_UTF8_BYTES_PER_CHAR > bytes && Utf8.length(text.substring(start, end)) > bytes);
     }
 
     private static int countComponents(String text) {

@@ -190,7 +190,8 @@ public final class DistributedDoubleBarrier {
          * the others is necessary because the file exists only while it is locked. Otherwise a fast member could finish and close its
          * session, and the file would disappear before the others had read it.
          */
-        private Future<Boolean> lockRoundFileAndTryPass(HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
+        private Future<Boolean> lockRoundFileAndTryPass(
+                HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
             if (!round.isPermanent() && lockedRoundInstance != round.instance()) {
                 BarrierNodes.Entrant self = state.present().stream()
                         .filter(each -> each.id().equals(id))

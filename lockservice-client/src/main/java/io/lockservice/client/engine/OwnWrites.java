@@ -4,8 +4,8 @@ import io.lockservice.api.Name;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
-import io.lockservice.client.internal.Finality;
 import io.lockservice.client.Session.WriteGuard;
+import io.lockservice.client.internal.Finality;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,8 +70,10 @@ public final class OwnWrites implements WriteGuard {
             } else {
                 tooMany = true;
             }
-        } else if (operation.key() != null && (failure == null || Finality.of(failure).settles())) {
-            // Only the cell's verdict counts. After a retry that never reached the log, the first attempt can still be executed.
+        } else if (operation.key() != null
+                && (failure == null || Finality.of(failure).settles())) {
+            // Only the cell's verdict counts. After a retry that never reached the log, the first attempt can still be
+            // executed.
             unsettled.remove(operation.key());
         }
     }

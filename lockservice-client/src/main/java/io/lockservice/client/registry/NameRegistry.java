@@ -123,7 +123,8 @@ public final class NameRegistry implements AutoCloseable {
     public Registration register(String service, String id, Instance instance, Health health) {
         InstanceJson.check(service);
         InstanceJson.check(id);
-        Registration registration = new Registration(this, client, sessionKeeper, new Entry(service, id), instance, health);
+        Registration registration =
+                new Registration(this, client, sessionKeeper, new Entry(service, id), instance, health);
         synchronized (registrations) {
             registration.startAfterRemovalOf(registrationsBeingRemoved.get(registration.key()));
             if (closed || registrations.putIfAbsent(registration.key(), registration) != null) {

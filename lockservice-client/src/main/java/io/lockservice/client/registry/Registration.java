@@ -411,7 +411,9 @@ public final class Registration {
         }
         Instance stored = current.content().instance();
         boolean hasMoved = !stored.hostAndPort().equals(wantedContent.instance().hostAndPort());
-        return hasMoved && wantedContent.health().isUp() ? wantedContent : new EntryContent(stored, wantedContent.health());
+        return hasMoved && wantedContent.health().isUp()
+                ? wantedContent
+                : new EntryContent(stored, wantedContent.health());
     }
 
     private void markSending() {
@@ -451,8 +453,9 @@ public final class Registration {
         attemptWithUnknownOutcome = null;
         StoredEntry previous = storedEntry;
         storedEntry = null;
-        Future<Void> deleted =
-                previous == null ? Future.succeededFuture() : deleteEntryWithRetries(previous).done();
+        Future<Void> deleted = previous == null
+                ? Future.succeededFuture()
+                : deleteEntryWithRetries(previous).done();
         deleted.onSuccess(ignored -> {
             consecutiveFailures = 0;
             changeCount++;

@@ -203,7 +203,8 @@ public final class LockServiceCell implements AutoCloseable {
     private void runCellChecksAfterFault() {
         if (hadFaultSinceCheck) {
             hadFaultSinceCheck = false;
-            // Pass the clients to each CellCheck only if a majority is running and no replica is paused. Otherwise a healthy client may
+            // Pass the clients to each CellCheck only if a majority is running and no replica is paused. Otherwise a
+            // healthy client may
             // still be waiting for a reply.
             boolean isServing = replicas.isMajorityRunning()
                     && servers().size() == running().size();

@@ -168,7 +168,8 @@ public final class ThreadLock implements Lock {
         boolean isHeld = hold.lock.isHeld();
         endHold(hold);
         if (!isHeld) {
-            // Release the lock anyway. If the session recovers, it would otherwise keep a lock that no thread will ever unlock.
+            // Release the lock anyway. If the session recovers, it would otherwise keep a lock that no thread will ever
+            // unlock.
             hold.lock.giveUp();
             throw new LostLockException(name);
         }

@@ -94,7 +94,8 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
 
     private record BuiltEndpoint<E>(List<ServiceInstance> instances, E endpoint) {}
 
-    private static final class Resolver<E> implements EndpointResolver<ServiceAddress, ServiceInstance, ResolvedService<E>, E> {
+    private static final class Resolver<E>
+            implements EndpointResolver<ServiceAddress, ServiceInstance, ResolvedService<E>, E> {
         private final NameRegistry registry;
 
         Resolver(NameRegistry registry) {

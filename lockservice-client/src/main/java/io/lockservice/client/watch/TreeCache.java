@@ -190,7 +190,8 @@ public final class TreeCache implements AutoCloseable {
             // batch is empty or the periodic reload is due.
             return batch.events().isEmpty() || isReloadDue ? loadTree() : Future.succeededFuture();
         }
-        return publishUpdate(next, batch.revision()).compose(notified -> isReloadDue ? loadTree() : Future.succeededFuture());
+        return publishUpdate(next, batch.revision())
+                .compose(notified -> isReloadDue ? loadTree() : Future.succeededFuture());
     }
 
     private Future<Void> publishUpdate(PendingTreeState next, long batchRevision) {

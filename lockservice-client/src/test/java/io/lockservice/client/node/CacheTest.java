@@ -9,9 +9,9 @@ import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
-import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
@@ -284,7 +284,9 @@ class CacheTest {
 
     @Test
     void aRetryThatNeverReachesTheLogLeavesTheOutcomeUnknown() {
-        Operation put = Operation.put("/v1/files/ls/local/x").withBody(Buffer.buffer("2")).idempotencyKey("k");
+        Operation put = Operation.put("/v1/files/ls/local/x")
+                .withBody(Buffer.buffer("2"))
+                .idempotencyKey("k");
         fixture.network.lane(Lane.CALL, ReplicaMode.DEAF);
         Future<?> write = session.execute(put);
         fixture.time.advanceMs(11_000);

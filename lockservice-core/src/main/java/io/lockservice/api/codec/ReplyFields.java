@@ -42,7 +42,10 @@ final class ReplyFields {
             writeLockState(out.tag(lock.part() == null ? 11 : 41), lock, lock.part() != null);
         } else if (reply instanceof Reply.LockPage page) {
             boolean hasPagingData = page.locks().stream().anyMatch(each -> each.part() != null);
-            Fields.list(out.tag(hasPagingData ? 42 : 12), page.locks(), (to, each) -> writeLockState(to, each, hasPagingData));
+            Fields.list(
+                    out.tag(hasPagingData ? 42 : 12),
+                    page.locks(),
+                    (to, each) -> writeLockState(to, each, hasPagingData));
             out.optionalText(page.next());
         }
     }
