@@ -35,6 +35,7 @@ public final class BenchCommand extends CellCommand {
             names = "--workload",
             split = ",",
             paramLabel = "NAME[,NAME...]",
+            hideParamSyntax = true,
             description = "lock-cycle (acquire and release), write or read (256 bytes); default all")
     private List<Workload> workloads = List.of(Workload.values());
 
