@@ -61,6 +61,8 @@ jobs:
       - run: docs/site/build
         env:
           MDBOOK_OUTPUT__HTML__GIT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
+          # The site's path, where the page for a 404 finds its style. With a domain of its own, this is /.
+          MDBOOK_OUTPUT__HTML__SITE_URL: /${{ github.event.repository.name }}/
       - uses: actions/upload-pages-artifact@7b1f4a764d45c48632c6b24a0339c27f5614fb0b # v4.0.0
         with:
           path: target/site
