@@ -103,7 +103,7 @@ public final class Waiting<T> {
      * Blocks the calling platform or virtual thread until there is a result. Fails like {@link #future}. If the thread is interrupted, the
      * wait is cancelled.
      *
-     * @throws IllegalStateException if called on a Vert.x thread, which must not block; the wait is then cancelled
+     * @throws IllegalStateException if this method would have to block a Vert.x thread; the wait is then cancelled
      */
     public T await() throws InterruptedException {
         return new Pending<>(future, this::cancel).await();

@@ -204,8 +204,7 @@ public final class LockServiceCell implements AutoCloseable {
         if (hadFaultSinceCheck) {
             hadFaultSinceCheck = false;
             // Pass the clients to each CellCheck only if a majority is running and no replica is paused. Otherwise a
-            // healthy client may
-            // still be waiting for a reply.
+            // healthy client may still be waiting for a reply.
             boolean isServing = replicas.isMajorityRunning()
                     && servers().size() == running().size();
             ServiceLoader.load(CellCheck.class)

@@ -74,7 +74,7 @@
  * <ul>
  *   <li>Spring Cloud Context 5.0.4 resets a properties object before it calls the setters. With 4.3.0, a deleted key keeps its value. If
  *       you delete a log level's key, the logger returns to the level that it had before the key was added. If the key was already there at
- *       startup, the logger inherits its level.
+ *       startup, the logger inherits its parent's level, and the root logger returns to {@code INFO}.
  *   <li>For each change, the environment post-processors run twice on a copy of the environment: once with the cell's old files, and once
  *       with the new ones. Local files and other imports are not read again. The starter applies the property sources that the
  *       post-processors add, and their replacements for the cell's sources. A generated value, such as a random id, is kept: the starter
