@@ -139,9 +139,10 @@ public interface LockService extends AutoCloseable {
      * <p>To change an instance, register it again, and then close the old {@link Registration}. A new registration with the same id and
      * principal replaces the old one at once, even if another program makes it.
      *
-     * <p>A replaced registration that you leave open can come back: when its replacement ends, its client registers the old instance again.
-     * If this call fails, the client removes anything that the call has stored in the cell, and an old registration that is still open is
-     * restored within 10 s.
+     * <p>Always close the old registration. Otherwise the old instance is registered again when the new registration ends.
+     *
+     * <p>If this call fails, the client removes whatever the call has stored in the cell. If the call had already replaced an open
+     * registration, that one is restored within 10 s.
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
@@ -172,12 +173,18 @@ public interface LockService extends AutoCloseable {
      * Closes the client. It tells holders and leaders that their locks are lost, waits for them to stop, and then ends all locks,
      * registrations and watches. Later calls fail with the code {@code closed}.
      *
-     * <p>The client waits up to its timeout for the program to close each {@link Hold}, and renews the lease meanwhile. It waits only a
-     * second if the hold came from {@link #async()}, or if the thread that took it has ended. If a hold is still open after the wait, the
-     * client releases nothing and lets the lease expire. The client does not wait for holds that the calling thread took.
+     * <p>The shutdown renews the lease while it waits for the program to close each {@link Hold}. It waits:
      *
-     * <p>This call blocks for up to 10 s. If it is made on an event loop, in a listener or in a leader's work, it starts the shutdown and
-     * returns at once.
+     * <ul>
+     *   <li>not at all, if the calling thread took the hold;
+     *   <li>one second, if the hold came from {@link #async()} or its thread has ended;
+     *   <li>otherwise up to the client's timeout.
+     * </ul>
+     *
+     * <p>If a wait times out, the client releases nothing and lets the lease expire.
+     *
+     * <p>Whatever the timeout, this call blocks for at most 10 s. On an event loop, in a listener or in a leader's work, it starts the
+     * shutdown and returns at once.
      */
     @Override
     void close();

@@ -49,12 +49,13 @@ public record Operation(
     }
 
     /**
-     * How long an operation may take, in milliseconds. 0 means the client's default.
+     * The timeouts and retry settings of an operation. A long poll lets the cell delay its answer by up to {@code waitMs}, which is added
+     * to both timeouts.
      *
-     * @param withinMs the deadline over all attempts, in addition to {@code waitMs}
-     * @param attemptMs how long one replica has to answer, in addition to {@code waitMs}
-     * @param waitMs how long the cell may wait before it answers
-     * @param maxBackoffMs the longest pause between two attempts
+     * @param withinMs the timeout for all attempts together; 0 for the client's default
+     * @param attemptMs the timeout for one attempt; 0 for the client's default
+     * @param waitMs the length of the long poll; 0 for none
+     * @param maxBackoffMs the longest pause between two attempts; 0 for the client's default
      * @param lane the connection pool to use, such as that for ordinary calls, long polls or keep-alives
      * @param once whether retries are disabled
      * @param firstSentNanos for a retry of an earlier write, the {@link Loop#elapsedNanos} of the write's first attempt; otherwise null

@@ -43,8 +43,8 @@ final class Acceptor {
     private ProposalNumber promised = ProposalNumber.NONE;
 
     /**
-     * The last proposal number for which this acceptor has made and journaled a promise. A restart may raise {@link #promised} above it, to
-     * the number of an entry that was learned from a peer.
+     * The highest promise that was handed to the journal. It can be lower than {@link #promised} after a restart, because recovery also
+     * counts the proposal numbers of entries that were learned from peers.
      */
     private ProposalNumber journaledPromise = ProposalNumber.NONE;
 

@@ -160,7 +160,7 @@ public final class DistributedDoubleBarrier {
                         .filter(each -> !each.isOfRelease())
                         .findFirst()
                         .ifPresent(first -> checkMemberCount(first.needs()));
-                return (round == null ? chooseMembers(state) : nodes.endIfLeft(state))
+                return (round == null ? tryStartRound(state) : nodes.endIfLeft(state))
                         .compose(changed -> changed ? checkRound(ownLock) : Future.succeededFuture(false));
             });
         }
@@ -175,7 +175,7 @@ public final class DistributedDoubleBarrier {
         }
 
         /** Chooses the members of a new round, and starts it. Returns false if there are not enough members. */
-        private Future<Boolean> chooseMembers(BarrierNodes.State state) {
+        private Future<Boolean> tryStartRound(BarrierNodes.State state) {
             List<BarrierNodes.Entrant> chosen = state.present().stream()
                     .filter(each -> each.isOfRelease() || each.needs() == members)
                     .limit(members)

@@ -51,7 +51,7 @@ public final class PermitRequest extends PendingLock {
      */
     private final List<LockRequest> lockRequests = new ArrayList<>();
 
-    private @Nullable SemaphoreUse semaphoreUse;
+    private @Nullable SessionSemaphore sessionSemaphore;
     private @Nullable Waiting<Void> freeSlotWait;
     private Loop.@Nullable Timer waitTimer;
     private @Nullable Long retriesStartedAtNanos;
@@ -73,14 +73,14 @@ public final class PermitRequest extends PendingLock {
     public Future<Void> cancel() {
         return loop.call(() -> {
             fail(new CancellationException("the request for a permit of " + name + " was cancelled"));
-            return semaphoreUse == null ? Future.succeededFuture() : cleanedUp.future();
+            return sessionSemaphore == null ? Future.succeededFuture() : cleanedUp.future();
         });
     }
 
     /** Starts the request and returns it. The request fails if {@code nodes} throws, as it does for an invalid semaphore name. */
     PermitRequest start(Supplier<SemaphoreNodes> nodes) {
         begin(() -> {
-            semaphoreUse = SemaphoreUse.enter(session, nodes.get());
+            sessionSemaphore = SessionSemaphore.enter(session, nodes.get());
             Duration wait = options.waitTime();
             if (wait != null && !hasZeroWait()) {
                 waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
@@ -90,13 +90,13 @@ public final class PermitRequest extends PendingLock {
         return this;
     }
 
-    SemaphoreUse semaphoreUse() {
-        return Objects.requireNonNull(semaphoreUse, "the request has begun");
+    SessionSemaphore sessionSemaphore() {
+        return Objects.requireNonNull(sessionSemaphore, "the request has begun");
     }
 
     /** Whether this request has not ended, and has not joined the semaphore's queue yet. */
     boolean isNotYetQueued() {
-        return !hasEnded && !semaphoreUse().queued().contains(this);
+        return !hasEnded && !sessionSemaphore().queued().contains(this);
     }
 
     /** Whether the wait time is zero, as in {@code tryAcquire}. */
@@ -109,7 +109,7 @@ public final class PermitRequest extends PendingLock {
      * request got the permit or has already ended, false if this slot is unavailable.
      */
     Future<Boolean> tryTakeSlot(String slot) {
-        if (hasEnded || !semaphoreUse().claim(slot)) {
+        if (hasEnded || !sessionSemaphore().claim(slot)) {
             return Future.succeededFuture(hasEnded);
         }
         LockRequest slotRequest = requestLock(slot, options.toLockOptions().waitAtMost(Duration.ZERO));
@@ -119,7 +119,7 @@ public final class PermitRequest extends PendingLock {
                 deliverPermit(result.result());
                 return Future.succeededFuture(true);
             }
-            semaphoreUse().unclaim(slot);
+            sessionSemaphore().unclaim(slot);
             if (hasEnded) {
                 return Future.succeededFuture(true);
             }
@@ -139,7 +139,7 @@ public final class PermitRequest extends PendingLock {
      *
      * @param free the number of permits that nobody holds, but that earlier requests are waiting for
      */
-    void onNoSparePermit(List<Reply.Holder> holders, int free) {
+    void onAllPermitsHeldOrReserved(List<Reply.Holder> holders, int free) {
         if (hasEnded) {
             return;
         }
@@ -156,11 +156,11 @@ public final class PermitRequest extends PendingLock {
     }
 
     private void joinQueue() {
-        SemaphoreNodes nodes = semaphoreUse().nodes();
+        SemaphoreNodes nodes = sessionSemaphore().nodes();
         LockOptions queueOptions =
                 LockOptions.exclusive().withNote(options.note()).withOwnActor();
-        semaphoreUse().queued().add(this);
-        if (semaphoreUse().queued().size() > 1) {
+        sessionSemaphore().queued().add(this);
+        if (sessionSemaphore().queued().size() > 1) {
             requestLock(nodes.newTicket(session.client()), queueOptions).held().onFailure(this::fail);
         }
         if (!hasEnded) {
@@ -172,7 +172,7 @@ public final class PermitRequest extends PendingLock {
         if (!hasEnded) {
             Waiting<Void> waiting = Waiting.in(
                     session,
-                    semaphoreUse().nodes().slots(),
+                    sessionSemaphore().nodes().slots(),
                     "the wait for a permit of " + name,
                     new FreeSlotCondition());
             freeSlotWait = waiting;
@@ -187,7 +187,7 @@ public final class PermitRequest extends PendingLock {
     }
 
     private void onWaitTimeout() {
-        Future<List<Reply.Holder>> holders = semaphoreUse().holders();
+        Future<List<Reply.Holder>> holders = sessionSemaphore().holders();
         // Use a short timeout: the holders are needed only for the exception. The caller's wait time is already up, so
         // the request must fail promptly even if the cell does not respond.
         loop.within(HOLDERS_QUERY_TIMEOUT_MS, holders)
@@ -202,7 +202,7 @@ public final class PermitRequest extends PendingLock {
     }
 
     private LockHeldException noPermitException(List<Reply.Holder> holders) {
-        int permits = semaphoreUse().nodes().permits();
+        int permits = sessionSemaphore().nodes().permits();
         return new LockHeldException(
                 holders.size() + " of the " + permits + " permits of " + name + " were taken after "
                         + waitedMs() + " ms"
@@ -222,20 +222,20 @@ public final class PermitRequest extends PendingLock {
      * becomes available to the session's other requests.
      */
     private void deliverPermit(HeldLock permit) {
-        SemaphoreUse currentUse = semaphoreUse();
+        SessionSemaphore semaphore = sessionSemaphore();
         endAndReleaseLocks().onComplete(cleanedUp);
         permit.atEnd(() -> {
-            currentUse.unclaim(permit.name());
-            currentUse.leave();
+            semaphore.unclaim(permit.name());
+            semaphore.leave();
         });
         promise.complete(permit);
     }
 
     void fail(Throwable cause) {
-        if (semaphoreUse == null) {
+        if (sessionSemaphore == null) {
             promise.tryFail(cause);
         } else if (!hasEnded) {
-            Future.join(endAndReleaseLocks(), semaphoreUse().leave())
+            Future.join(endAndReleaseLocks(), sessionSemaphore().leave())
                     .<Void>mapEmpty()
                     .onComplete(cleanedUp);
             promise.fail(cause);
@@ -248,7 +248,7 @@ public final class PermitRequest extends PendingLock {
      */
     private Future<Void> endAndReleaseLocks() {
         hasEnded = true;
-        semaphoreUse().queued().remove(this);
+        sessionSemaphore().queued().remove(this);
         if (waitTimer != null) {
             waitTimer.cancel();
         }
@@ -267,9 +267,9 @@ public final class PermitRequest extends PendingLock {
 
         @Override
         public Future<Boolean> isMet() {
-            SemaphoreNodes nodes = semaphoreUse().nodes();
+            SemaphoreNodes nodes = sessionSemaphore().nodes();
             return nodes.taken(session.client()).compose(taken -> {
-                List<String> free = nodes.free(taken, List.of(semaphoreUse()));
+                List<String> free = nodes.free(taken, List.of(sessionSemaphore()));
                 areAllPermitsHeld =
                         free.isEmpty() && SemaphoreNodes.holders(taken).size() == taken.size();
                 return tryTakeAnySlot(free.iterator());

@@ -72,9 +72,9 @@ final class PermitRounds {
 
     /** Deals with {@code request} until it is over or in the queue. */
     static void add(PermitRequest request) {
-        LockServiceClient client = request.semaphoreUse().session().client();
+        LockServiceClient client = request.sessionSemaphore().session().client();
         PermitRounds rounds = Running.of(client)
-                .computeIfAbsent(request.semaphoreUse().nodes(), nodes -> new PermitRounds(client, nodes));
+                .computeIfAbsent(request.sessionSemaphore().nodes(), nodes -> new PermitRounds(client, nodes));
         rounds.arrived.add(request);
         if (!rounds.isRunning) {
             rounds.isRunning = true;
@@ -87,21 +87,21 @@ final class PermitRounds {
         if (isDone()) {
             return;
         }
-        Map<SemaphoreUse, Future<?>> sizes = new LinkedHashMap<>();
+        Map<SessionSemaphore, Future<?>> sizes = new LinkedHashMap<>();
         List<PermitRequest> batch = batch();
-        batch.forEach(request -> sizes.computeIfAbsent(request.semaphoreUse(), SemaphoreUse::keepSize));
+        batch.forEach(request -> sizes.computeIfAbsent(request.sessionSemaphore(), SessionSemaphore::keepSize));
         Future<View> view = view();
         Future.join(view, Future.join(List.copyOf(sizes.values())))
                 .transform(ignored -> {
                     for (PermitRequest request : batch) {
-                        Future<?> size = Objects.requireNonNull(sizes.get(request.semaphoreUse()));
+                        Future<?> size = Objects.requireNonNull(sizes.get(request.sessionSemaphore()));
                         if (size.failed() || view.failed()) {
                             failed(request, size.failed() ? size.cause() : view.cause());
                         }
                     }
                     List<PermitRequest> ready = batch.stream()
                             .filter(request -> request.isNotYetQueued()
-                                    && request.semaphoreUse().keepsSize())
+                                    && request.sessionSemaphore().keepsSize())
                             .toList();
                     return view.succeeded() ? serve(ready, view.result()) : Future.succeededFuture();
                 })
@@ -121,11 +121,11 @@ final class PermitRounds {
 
     /** The first requests. Each session that does not keep the number of permits yet needs a write for that. */
     private List<PermitRequest> batch() {
-        Set<SemaphoreUse> joining = new HashSet<>();
+        Set<SessionSemaphore> joining = new HashSet<>();
         List<PermitRequest> batch = new ArrayList<>();
         for (PermitRequest request : arrived) {
-            if (!request.semaphoreUse().keepsSize()
-                    && joining.add(request.semaphoreUse())
+            if (!request.sessionSemaphore().keepsSize()
+                    && joining.add(request.sessionSemaphore())
                     && joining.size() > MAX_WRITES) {
                 break;
             }
@@ -140,8 +140,8 @@ final class PermitRounds {
     }
 
     private Future<Void> serve(List<PermitRequest> batch, View view) {
-        List<SemaphoreUse> users =
-                batch.stream().map(PermitRequest::semaphoreUse).distinct().toList();
+        List<SessionSemaphore> users =
+                batch.stream().map(PermitRequest::sessionSemaphore).distinct().toList();
         List<String> free = nodes.free(view.taken(), users);
         // The cell may not have heard of the last requests that these sessions have queued.
         int waiters = Math.max(
@@ -149,7 +149,7 @@ final class PermitRounds {
                 users.stream().mapToInt(use -> use.queued().size()).sum());
         if (free.size() <= waiters) {
             List<Reply.Holder> holders = SemaphoreNodes.holders(view.taken());
-            batch.forEach(request -> request.onNoSparePermit(holders, free.size()));
+            batch.forEach(request -> request.onAllPermitsHeldOrReserved(holders, free.size()));
             return Future.succeededFuture();
         }
         List<String> shuffled = new ArrayList<>(free.subList(waiters, free.size()));

@@ -77,12 +77,12 @@ record SemaphoreNodes(String name, int permits) {
     }
 
     /** The free slots, the lowest first. One that a session of {@code users} is releasing is free: a request waits for that. */
-    List<String> free(Map<String, List<Reply.Holder>> taken, Collection<SemaphoreUse> users) {
-        Map<String, SemaphoreUse> bySession = new HashMap<>();
+    List<String> free(Map<String, List<Reply.Holder>> taken, Collection<SessionSemaphore> users) {
+        Map<String, SessionSemaphore> bySession = new HashMap<>();
         users.forEach(use -> bySession.put(use.session().id(), use));
         Set<String> unavailable = new HashSet<>();
         taken.forEach((slot, holders) -> {
-            SemaphoreUse holder =
+            SessionSemaphore holder =
                     holders.isEmpty() ? null : bySession.get(holders.get(0).session());
             if (holder == null || holder.claims(slot)) {
                 unavailable.add(slot);

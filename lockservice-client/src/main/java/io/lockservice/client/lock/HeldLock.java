@@ -355,7 +355,7 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
-    /** Called when the transaction of {@link #beginRelease} has a known outcome. If it did not release this hold, the hold continues. */
+    /** Clears the mark "possibly released" that {@link #beginRelease} set. Call this once the outcome of the release is known. */
     void clearReleaseInDoubt() {
         isReleaseInDoubt = false;
     }

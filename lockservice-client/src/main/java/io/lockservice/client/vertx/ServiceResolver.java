@@ -72,7 +72,10 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
             this.emptyBuilder = emptyBuilder;
         }
 
-        /** Returns the same endpoint until the instances change, because the load balancer keeps its state there. */
+        /**
+         * Returns the servers to balance over, which Vert.x calls an endpoint. It is rebuilt only when the instances change, because that
+         * resets the load balancer's state.
+         */
         E endpoint() {
             List<ServiceInstance> currentInstances = service.instances();
             BuiltEndpoint<E> last = lastBuiltEndpoint;

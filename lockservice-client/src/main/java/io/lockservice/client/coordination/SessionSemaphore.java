@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * What one session has of one semaphore. From its first request until it has neither requests nor permits, the session keeps the
  * file with the number of permits. Confined to the loop.
  */
-final class SemaphoreUse {
+final class SessionSemaphore {
     private final Session session;
     private final SemaphoreNodes nodes;
 
@@ -36,21 +36,21 @@ final class SemaphoreUse {
 
     /** The semaphores that a session uses at the moment. */
     private static final class InUse {
-        private final Map<SemaphoreNodes, SemaphoreUse> all = new HashMap<>();
+        private final Map<SemaphoreNodes, SessionSemaphore> all = new HashMap<>();
 
-        static Map<SemaphoreNodes, SemaphoreUse> of(Session session) {
+        static Map<SemaphoreNodes, SessionSemaphore> of(Session session) {
             return session.recipe(InUse.class, ignored -> new InUse()).all;
         }
     }
 
-    private SemaphoreUse(Session session, SemaphoreNodes nodes) {
+    private SessionSemaphore(Session session, SemaphoreNodes nodes) {
         this.session = session;
         this.nodes = nodes;
     }
 
     /** Counts one more user, which must call {@link #leave} once. {@code nodes} has the cell's real name. */
-    static SemaphoreUse enter(Session session, SemaphoreNodes nodes) {
-        SemaphoreUse use = InUse.of(session).computeIfAbsent(nodes, ignored -> new SemaphoreUse(session, nodes));
+    static SessionSemaphore enter(Session session, SemaphoreNodes nodes) {
+        SessionSemaphore use = InUse.of(session).computeIfAbsent(nodes, ignored -> new SessionSemaphore(session, nodes));
         use.users++;
         return use;
     }
