@@ -103,8 +103,8 @@ public record ClientCall(
     }
 
     /**
-     * Returns this call without the {@linkplain #operator operator prefix} of its principal, for older replicas that do not know that
-     * prefix. The caller then has only the rights that ACLs give to its name.
+     * Returns this call with the {@linkplain #operator operator prefix} removed from the principal, because older replicas do not
+     * understand the prefix. The caller is then subject to ACLs like any other principal.
      */
     public ClientCall withoutOperator() {
         return isOperator(principal)
@@ -131,8 +131,10 @@ public record ClientCall(
     }
 
     /**
-     * Returns a copy of this call that allows the cell to discard the stored outcome of an earlier call, whose idempotency key was
-     * {@code key}. Returns this call unchanged if it has no idempotency key of its own. See {@link #keyToForget}.
+     * Returns a copy of this call that lets the cell discard the stored outcome of an earlier call. If this call has no idempotency key, it
+     * is returned unchanged.
+     *
+     * @param key the idempotency key of the earlier call, or null for none; see {@link #keyToForget}
      */
     public ClientCall forgetting(@Nullable String key) {
         if (idempotency == null || Objects.equals(key, idempotency.forget())) {
@@ -153,7 +155,7 @@ public record ClientCall(
      */
     public record Idempotency(
             String key, long fingerprint, @Nullable String forget) {
-        /** Creates an idempotency key that names no earlier key for the cell to {@link #forget}. */
+        /** Creates an idempotency key without asking the cell to discard the outcome of an earlier call. */
         public Idempotency(String key, long fingerprint) {
             this(key, fingerprint, null);
         }

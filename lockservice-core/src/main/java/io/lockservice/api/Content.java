@@ -33,16 +33,18 @@ public final class Content {
     }
 
     /**
-     * Returns the maximum size of the file {@code name}, in bytes. {@code configured} is the cell's {@code files.maxContentBytes}; a znode
-     * may always have 1 MiB.
+     * Returns the maximum size of the file {@code name}, in bytes. This is the configured limit, except that the limit for a ZooKeeper
+     * znode is at least 1 MiB.
+     *
+     * @param configured the cell's {@code files.maxContentBytes} setting
      */
     public static int limitFor(Name name, int configured) {
         return name.isIn(Name.ZNODES) ? Math.max(MAX_ZNODE_BYTES, configured) : configured;
     }
 
     /**
-     * Returns the maximum size of the file {@code name} when it is written over HTTP. The result is {@link #limitFor} capped at
-     * {@code maxBodyBytes}, but is never less than {@code configured}.
+     * Returns the maximum size of the file {@code name} when it is written over HTTP. Any file may be as large as {@code configured}. A
+     * ZooKeeper znode may be larger, as long as it exceeds neither 1 MiB nor {@code maxBodyBytes}.
      *
      * @param configured the cell's {@code files.maxContentBytes} setting
      * @param maxBodyBytes the cell's {@code http.maxBodyBytes} setting

@@ -4,10 +4,11 @@ import io.lockservice.text.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of sidecar files, called <i>marks</i>, that can be stored next to the file of a service instance. A mark holds data that the
- * instance's program must not overwrite, or that the service's clients must not see. The mark's name is a prefix followed by the instance's
- * id. Because a mark is a separate file in the service's directory, it has the service's ACLs and is preserved when the program registers
- * again.
+ * The kinds of <i>marks</i>: extra files that are stored next to the file of a service instance. A mark's file name is a prefix followed by
+ * the instance's id, such as {@code .drain:web-1}.
+ *
+ * <p>Marks hold data that the instance's program must not overwrite, or that the service's clients must not see. As separate files in the
+ * service's directory, they have the service's ACLs and survive when the program registers again.
  */
 public enum InstanceMark {
     /** Marks an instance that an operator or the service's team has drained. */
@@ -26,7 +27,10 @@ public enum InstanceMark {
         this.prefix = prefix;
     }
 
-    /** Returns the kind of mark that the file {@code name} holds, or null if that file is not a mark of a service instance. */
+    /**
+     * Returns the kind of mark, based on the prefix of the file name. Returns null unless the file is directly in a service's directory and
+     * has a known prefix, such as {@code .drain:}.
+     */
     public static @Nullable InstanceMark of(Name name) {
         if (name.isIn("services") && name.depth() == INSTANCE_FILE_DEPTH) {
             for (InstanceMark each : values()) {
@@ -39,8 +43,9 @@ public enum InstanceMark {
     }
 
     /**
-     * Whether {@code name} is a {@link #DRAIN} or {@link #CHECK} file, or is below one. Writes to these names are restricted, because the
-     * files decide whether an instance gets traffic.
+     * Whether {@code name} is at or below a file that stores a service instance's {@linkplain #DRAIN drain status} or
+     * {@linkplain #CHECK health check result}. Writes to these names are restricted, because the files decide whether the instance gets
+     * traffic.
      */
     public static boolean reserves(Name name) {
         Name at = name.isIn("services") ? name : null;
@@ -52,22 +57,22 @@ public enum InstanceMark {
     }
 
     /**
-     * Whether a sidecar file of this kind can be named after the service instance {@code instance}. The file name, a prefix followed by the
-     * instance's id, must not exceed {@link Name#MAX_COMPONENT_BYTES}.
+     * Whether the id of a service instance is short enough to be used in this mark's file name. The prefix and the id together must not
+     * exceed {@link Name#MAX_COMPONENT_BYTES}.
      */
     public boolean fitsBeside(Name instance) {
         return Utf8.length(prefix + instance.leaf()) <= Name.MAX_COMPONENT_BYTES;
     }
 
     /**
-     * Returns the name of the sidecar file of this kind for the service instance {@code instance}. The name is valid only if
-     * {@link #fitsBeside} returns true.
+     * Returns the name of the file that stores this mark for a service instance, such as {@code .drain:web-1} next to {@code web-1}. The
+     * name is valid only if {@link #fitsBeside} returns true.
      */
     public Name beside(Name instance) {
         return sibling(instance, prefix + instance.leaf());
     }
 
-    /** Returns the name of the service instance's file to which the file {@code mark} belongs. */
+    /** Returns the name of the service instance that {@code mark} belongs to, such as {@code web-1} for {@code .drain:web-1}. */
     public Name instanceOf(Name mark) {
         return sibling(mark, mark.leaf().substring(prefix.length()));
     }

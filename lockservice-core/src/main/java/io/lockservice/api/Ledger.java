@@ -6,17 +6,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The additional metadata that a node needs to act as a ZooKeeper znode: attributes, and a counter for each kind of change.
+ * The additional metadata that a node needs to act as a ZooKeeper znode: attributes, and a counter for each kind of change. Unlike the
+ * generations in a {@link Stat}, the counters start at 0, and restoring a backup does not change them.
  *
- * <p>A node gets a ledger when a {@link Request.Edit} first creates the node, changes it, or adds a child to it. Unlike the generations in
- * a {@link Stat}, the counters start at 0, and restoring a backup does not change them.
+ * <p>A node has no ledger until a ZooKeeper-style write ({@link Request.Edit}) creates it, changes it, or adds a child to it.
  *
  * @param contentRevision the revision of the last content write; initially the revision that created the node
  * @param childRevision the revision that last created or deleted a child; initially the revision that created the node
  * @param contentWrites how many times the content was replaced
  * @param attributeWrites how many times the attributes were changed without a content write
  * @param childrenCreated how many children were ever created, which is also the sequence number of the next sequential child
- * @param untilEmpty whether the cell deletes the node a while after its last child was deleted
+ * @param untilEmpty whether the node is like a ZooKeeper container: the cell deletes it some time after its last child is deleted
  * @param attributes strings that the cell does not interpret, ordered by their keys
  */
 public record Ledger(
@@ -34,9 +34,8 @@ public record Ledger(
     public static final int MAX_ATTRIBUTE_CHARS = 8_192;
 
     /**
-     * Maximum length of the keys and values of a znode's attributes together, in characters. It is larger than
-     * {@link #MAX_ATTRIBUTE_CHARS}, because a znode stores its ZooKeeper ACL in an attribute. Znodes are the nodes at or below
-     * {@link Name#ZNODES}.
+     * Maximum total length of the attribute keys and values of a znode (a node at or below {@link Name#ZNODES}), in characters. The limit
+     * is higher than {@link #MAX_ATTRIBUTE_CHARS}, because a znode stores its ZooKeeper ACL in an attribute.
      */
     public static final int MAX_ZNODE_ATTRIBUTE_CHARS = 65_536;
 
@@ -47,8 +46,10 @@ public record Ledger(
     private static final long ZNODE_VERSION_COUNT = (1L << Integer.SIZE) - 1;
 
     /**
-     * Returns the ledger of a newly created node. {@code instance} is the node's {@link Stat#instance}, which becomes the initial value of
-     * {@link #contentRevision} and {@link #childRevision}.
+     * Returns the ledger of a newly created node, with all counters at 0.
+     *
+     * @param instance the node's {@linkplain Stat#instance instance number}, which also serves as its creation revision. Both
+     *     {@link #contentRevision} and {@link #childRevision} start at this value
      */
     public static Ledger created(long instance, boolean untilEmpty, Map<String, String> attributes) {
         return new Ledger(instance, instance, 0, 0, 0, untilEmpty, applyAttributeChanges(Map.of(), attributes));
@@ -59,8 +60,8 @@ public record Ledger(
         if (stat.ledger() != null) {
             return stat.ledger();
         }
-        // The counters below are derived from the node's generations, which normally count its changes. Restoring a
-        // backup resets the generations to the node's instance number, so a restored node needs different formulas.
+        // Derive the counters from the node's generations, which grow by one with each change. The formulas differ for
+        // a node restored from a backup: its generations start at its instance number, not at 0 or 1.
         boolean isRestored = stat.aclGeneration() >= stat.instance() && stat.instance() > Integer.MAX_VALUE;
         boolean isFile = stat.kind() == NodeKind.FILE;
         return new Ledger(
@@ -95,8 +96,10 @@ public record Ledger(
     }
 
     /**
-     * Returns a copy with {@code changes} applied to the attributes. An empty value removes its attribute. If {@code counts} is true,
-     * {@link #attributeWrites} grows by one.
+     * Returns a copy with {@code changes} applied to the attributes.
+     *
+     * @param changes the attributes to set; an empty value removes the attribute
+     * @param counts whether to increment {@link #attributeWrites}
      */
     public Ledger withAttributes(Map<String, String> changes, boolean counts) {
         return new Ledger(

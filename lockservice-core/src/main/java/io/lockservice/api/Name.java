@@ -103,7 +103,11 @@ public record Name(String path) implements Comparable<Name> {
         return slash < 0 ? text.length() : slash;
     }
 
-    /** Whether the cell name in the path {@code text} equals {@code component}. The cell name ends just before index {@code end}. */
+    /**
+     * Whether the cell name in the path {@code text} equals {@code component}.
+     *
+     * @param end the end index of the cell name in {@code text}, exclusive
+     */
     private static boolean hasCellName(String text, int end, String component) {
         return end - CELL_NAME_START == component.length() && text.startsWith(component, CELL_NAME_START);
     }
@@ -140,8 +144,14 @@ public record Name(String path) implements Comparable<Name> {
     /**
      * Whether this name exceeds the usual limits on length or depth. Only names below {@link #ZNODES} may exceed them.
      *
-     * <p>A node with such a name cannot be locked, opened as a handle or cached, and no ACL rule or history rule can be set on it. Such a
-     * node also cannot be an ephemeral directory, and the cell never creates it automatically as the parent of a new node.
+     * <p>A node with such a name cannot:
+     *
+     * <ul>
+     *   <li>be locked, opened as a handle, or cached;
+     *   <li>have an ACL rule or a history rule set on it;
+     *   <li>be an ephemeral directory;
+     *   <li>be created automatically as the parent of a new node.
+     * </ul>
      */
     public boolean isLong() {
         if (!isIn(ZNODES)) {
@@ -164,11 +174,10 @@ public record Name(String path) implements Comparable<Name> {
     }
 
     /**
-     * Same as {@link #parent}, but skips ancestors that have more than {@link #MAX_COMPONENTS} components. Returns null for the cell's
-     * root.
+     * Returns the nearest ancestor that has at most {@link #MAX_COMPONENTS} components, or null if this is the cell's root.
      *
-     * <p>Use it to walk up the tree, for example to find an ACL rule: the skipped names are {@linkplain #isLong too deep} to have one. A
-     * znode can have a thousand ancestors, and {@link #parent} would create a string for each.
+     * <p>This is a cheaper way to walk up the tree than {@link #parent}, which would create a string for each of a znode's up to a thousand
+     * ancestors. Use it to search for something that {@linkplain #isLong deeper nodes} cannot have, such as an ACL rule.
      */
     public @Nullable Name shallowParent() {
         int slash = 0;

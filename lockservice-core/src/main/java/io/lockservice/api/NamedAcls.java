@@ -5,10 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of the three ACLs of a node, or of an {@linkplain Request.SetAclRule ACL rule}, which assigns ACLs to a whole subtree.
+ * The names of the read, write and change ACLs of a node or of an ACL rule. An {@linkplain Request.SetAclRule ACL rule} assigns ACLs to a
+ * whole subtree.
  *
- * @param name the node, or the name of the rule. A rule whose name ends with {@code *} covers every name in that directory that starts with
- *     the text before the {@code *}
+ * @param name the name of the node or rule. A rule's name may end with a wildcard: {@code /ls/local/app/job-*} covers every name in
+ *     {@code app} that starts with {@code job-}
  * @param read who may read; null for no ACL
  * @param write who may write and lock; null for no ACL
  * @param change who may change the ACLs; null for no ACL
@@ -22,8 +23,10 @@ public record NamedAcls(
     public static final String DIRECTORY = "acl";
 
     /**
-     * Splits a combined ACL name such as {@code a,b} into {@code a} and {@code b}. In a cell with {@linkplain Request.CloseCell strict
-     * ACLs}, such a name stands for the ACL files {@code a} and {@code b} together, unless an ACL file is itself named {@code a,b}.
+     * Splits a combined ACL name such as {@code a,b} into {@code a} and {@code b}.
+     *
+     * <p>In a cell with {@linkplain Request.CloseCell strict ACLs}, a combined name grants access to anyone listed in either ACL file.
+     * However, an ACL file that is literally named {@code a,b} takes precedence.
      */
     public static List<String> partsOf(String acl) {
         return Arrays.stream(acl.split(",", -1)).map(String::strip).toList();

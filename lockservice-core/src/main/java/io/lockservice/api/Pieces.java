@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Splits long byte arrays of the replicated state into short ones, so that they use no more heap than the cell's estimate of their size.
+ * Splits large byte arrays in the replicated state into small pieces, to avoid wasting heap.
  *
- * <p>Long arrays waste memory because a collector such as G1 divides the heap into regions, and leaves the rest of a region unused if the
- * next array does not fit. A 1 MiB region holds only one 530 KB array or two 350 KB arrays, so such an array effectively takes 1 MiB or
- * 512 KiB.
+ * <p>A collector such as G1 divides the heap into regions, and leaves the rest of a region unused if the next array does not fit. For
+ * example, a 1 MiB region holds only one 530 KB array, or two 350 KB arrays. Without splitting, the state would therefore use more heap
+ * than the cell estimates.
  *
- * <p>The stored form is a {@code byte[]} or a {@code byte[][]}. It is typed as {@code Object}, because a wrapper class would cost extra
- * heap for each small file.
+ * <p>The bytes are stored as a {@code byte[]}, or as a {@code byte[][]} if they are split. The declared type is {@code Object}, because a
+ * wrapper class would cost extra heap for each small file.
  */
 public final class Pieces {
     private static final int PIECE_BYTES = 16 << 10;
@@ -20,8 +20,8 @@ public final class Pieces {
     private Pieces() {}
 
     /**
-     * Returns the stored form of {@code bytes}: the array itself if it is short, and otherwise its pieces. Nobody may change them
-     * afterwards.
+     * Returns {@code bytes} itself if the array is small, and otherwise a {@code byte[][]} of its pieces. Do not modify the argument or the
+     * result afterwards.
      */
     public static Object of(byte[] bytes) {
         if (bytes.length <= 2 * PIECE_BYTES) {

@@ -22,9 +22,10 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
     }
 
     /**
-     * Returns a {@link ProblemCode#NO_SUCH_NODE} problem for {@code name}. The detail text must not change between releases: it is stored
-     * in the replicated state as the outcome of a write, so all replicas must produce the same text. The server may still reword the text
-     * when it replies to the client.
+     * Returns a {@link ProblemCode#NO_SUCH_NODE} problem for {@code name}.
+     *
+     * <p>Never change the detail text here. The outcome of a write is stored in the replicated state, so replicas of different releases
+     * must produce identical text. The server is free to use different wording in its reply to the client.
      */
     public static Problem noSuchNode(Name name) {
         return new Problem(ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "'; make it first");

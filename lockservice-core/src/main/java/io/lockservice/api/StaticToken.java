@@ -20,7 +20,7 @@ public record StaticToken(String principal, String hash) {
     private static final Pattern HASH_PATTERN = Pattern.compile("[0-9a-f]{64}");
     private static final String COMMENT_PREFIX = "#";
 
-    /** Creates the entry of the token file that gives {@code token} to {@code principal}. */
+    /** Creates a token file entry that authenticates the bearer of {@code token} as {@code principal}. */
     public static StaticToken of(String principal, String token) {
         return new StaticToken(principal, hash(token));
     }

@@ -26,7 +26,7 @@ public record TraceId(long high, long low) {
     /** Returns the trace id in a {@code traceparent} header, or null if the header is not valid. */
     public static @Nullable TraceId ofTraceparent(String header) {
         Matcher parts = TRACEPARENT.matcher(header);
-        // Later versions of the header may have more fields than the first.
+        // Version 00 of the header has exactly four fields. Later versions may append more.
         boolean isValid = parts.matches() && (parts.group(2) == null || !header.startsWith("00"));
         return isValid ? parse(parts.group(1)) : null;
     }

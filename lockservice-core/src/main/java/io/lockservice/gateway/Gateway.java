@@ -28,18 +28,18 @@ public final class Gateway {
     private static final long MAX_RETRY_DELAY_NANOS = 2_000_000_000;
 
     /**
-     * The maximum number of times that the retry of a large write is postponed because its answer may be queued on a busy link from the
-     * leader. Without a limit, a lost write would never be retried while the link stays busy.
+     * The maximum number of times in a row that the retry of a large write is postponed. Retries are postponed while the link from the
+     * leader is busy, because the answer may still be on its way. The limit ensures that a lost write is eventually retried.
      */
     private static final int MAX_RETRY_POSTPONEMENTS = 10;
 
     /**
-     * An unanswered write is sent again at once if more than this many writes have arrived after it. The cell remembers only the outcomes
-     * of each replica's latest writes, so a much later retry could not learn whether the write was executed.
+     * How many newer writes may follow an unanswered write before it is retried ahead of schedule. The cell remembers outcomes only for
+     * each replica's most recent writes, so the retry must arrive before newer writes evict the outcome of the first attempt.
      */
     static final int RESEND_AFTER_WRITES = RequestOutcomes.KEPT / 4;
 
-    /** The ordering key for calls that may be sent to the leader in any order. */
+    /** The value of the {@code orderingKey} parameter that lets a call overtake other calls on its way to the leader. */
     public static final long NO_ORDERING_KEY = 0;
 
     /**
@@ -60,14 +60,14 @@ public final class Gateway {
         long number;
 
         /**
-         * The value of {@link Gateway#writeCount} when this write was numbered, or last resent by {@link Gateway#resendOldestWrite}. The
-         * difference from the current count is the number of writes since then.
+         * A snapshot of {@link Gateway#writeCount}, used to count how many newer writes have followed this one. It is taken when this write
+         * gets its {@link #number}, and again whenever {@link Gateway#resendOldestWrite} resends the write.
          */
         long writeCountAtLastSend;
 
         int sentToLeaderId;
 
-        /** The leader's term ({@link Leadership#sequence}) to which this call was last sent. */
+        /** The term ({@link Leadership#sequence}) of the leader that this call was last sent to. */
         long sentToTermSequence;
 
         long dueAtNanos;
@@ -75,8 +75,8 @@ public final class Gateway {
         boolean everSent;
 
         /**
-         * How many more times the next retry may be postponed because the link from the leader is busy. It is 0 until the call is sent
-         * under its current {@link #number}.
+         * How many more times the next retry may be postponed while the link from the leader is busy. It is 0 for a new or renumbered call,
+         * so the first attempt is never postponed.
          */
         int retryPostponementsLeft;
 
@@ -85,8 +85,8 @@ public final class Gateway {
         String delayReason;
 
         /**
-         * The call's entry in the queue of large writes; null unless the call is a large write or must follow one. A queued call gets its
-         * {@link #number} only when it leaves the queue.
+         * The call's entry in the queue that throttles large writes, or null if the call bypasses the queue. A small write is queued too if
+         * it must not overtake a queued write. A queued call gets its {@link #number} only when it leaves the queue.
          */
         LargeWrites<OpenCall>.@Nullable Write largeWrite;
 
@@ -117,9 +117,10 @@ public final class Gateway {
     }
 
     /**
-     * The increment by which {@link #incarnationAbove} raises an incarnation number, which identifies one run of a replica. Each run starts
-     * with a different number, derived from seconds since 1970 and therefore below 2^32. So adding multiples of 2^32 never gives two runs
-     * the same number.
+     * The step by which {@link #incarnationAbove} raises an incarnation number (the number that identifies one run of a replica).
+     *
+     * <p>Adding 2^32 leaves the low 32 bits unchanged, so two runs never end up with the same number. This works because each run starts
+     * with a unique number that fits in 32 bits, derived from the Unix time in seconds.
      */
     private static final long INCARNATION_MODULUS = 1L << 32;
 
@@ -183,9 +184,9 @@ public final class Gateway {
      *
      * @param callId unique and increasing
      * @param orderingKey writes with equal keys go to the leader in the order of their arrival
-     * @param timeoutMs how long the client waits for an answer, in addition to the {@code waitMs} of the call
-     * @param sinceNanos the earliest time at which the client may have sent the call: before {@code nowNanos} if this
-     *     replica was stalled
+     * @param timeoutMs how long the client waits for an answer, on top of any time that the request itself asks to wait ({@code waitMs})
+     * @param sinceNanos the earliest time at which the client may have sent the call; the deadline is computed from it. If this replica was
+     *     stalled, the call may have been waiting unread, so this time is earlier than {@code nowNanos}
      */
     public void acceptCall(
             long callId, ClientCall clientCall, long orderingKey, long timeoutMs, long sinceNanos, long nowNanos) {
@@ -199,7 +200,8 @@ public final class Gateway {
                     "this replica has too many open calls, or this caller has its share of them; nothing was done, try again");
             return;
         }
-        // The limiter may have replaced a waiting keep-alive with one that does not wait.
+        // Under load, the limiter replaces a long-polling keep-alive with a copy that is answered immediately. The wait
+        // time of the original request then no longer applies.
         long waitMs = place.call().request() == request && !footprint.isTransaction()
                 ? footprint.operations().get(0).waitMs()
                 : 0;
@@ -260,7 +262,7 @@ public final class Gateway {
         }
     }
 
-    /** Sends the oldest open write again if more than {@link #RESEND_AFTER_WRITES} writes have arrived since. */
+    /** Resends the oldest unanswered write each time that more than {@link #RESEND_AFTER_WRITES} newer writes have followed it. */
     private void resendOldestWrite(long nowNanos) {
         Map.Entry<Long, OpenCall> oldest = openWritesByNumber.firstEntry();
         if (oldest != null && writeCount - oldest.getValue().writeCountAtLastSend > RESEND_AFTER_WRITES) {
@@ -286,11 +288,11 @@ public final class Gateway {
         call.everSent = true;
         call.retryPostponementsLeft = MAX_RETRY_POSTPONEMENTS;
         long waitLeftMs = Math.max(0, (call.waitEndsAtNanos - nowNanos) / 1_000_000);
-        // The leader may hold a keep-alive until its wait is over, so add that wait to the retry delay. Early retries
-        // would be costly, because every session has a keep-alive open.
+        // A keep-alive is a long poll, so add its remaining wait time to the retry delay (which is still capped if the
+        // leader is remote). Early retries would be costly, because every session has a keep-alive open.
         long keepAliveWaitNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
-        // Retry rarely if this replica leads: the call cannot get lost on a network, and is dropped only under
-        // overload.
+        // Use a long retry delay if this replica is the leader. The call does not cross the network, so it can only be
+        // lost through overload.
         long retryDelayNanos = leader == self
                 ? keepAliveWaitNanos + MAX_RETRY_DELAY_NANOS
                 : Math.min(keepAliveWaitNanos + call.retryDelayNanos, MAX_RETRY_DELAY_NANOS);
@@ -302,8 +304,8 @@ public final class Gateway {
             return;
         }
         Problem notSent = host.forward(leader, leaderTermSequence, requestId, call.call, waitLeftMs);
-        // Fail a call that could not be forwarded, unless it modifies the cell and was sent before. Such a call may
-        // already have been executed, so it stays open until its outcome arrives or its timeout expires.
+        // If forwarding failed, report the failure only for a read or a first attempt. For any other call, an earlier
+        // attempt may have modified the cell, so the call stays open until it is answered or times out.
         if (notSent != null && (!wasSent || call.call.request() instanceof Request.Read)) {
             closeCall(call.callId);
             host.respond(call.callId, new Reply.Failed(notSent));
@@ -322,17 +324,22 @@ public final class Gateway {
         }
     }
 
-    /** One term of a leader: the leader's id, and the sequence of its proposal number. */
+    /**
+     * Identifies one term of a leader.
+     *
+     * @param leader the leader's replica id
+     * @param sequence the term's number, which is the sequence part of the leader's Paxos proposal number
+     */
     public record Leadership(int leader, long sequence) {}
 
     /**
      * Passes a leader's answer to the client, unless the call is already closed.
      *
-     * <p>A refusal that {@linkplain ProblemCode#isBeforeLog did not go through the log} applies to only one attempt of the call. So it is
-     * passed on only if the latest attempt was sent to {@code term}. Otherwise the refusal is ignored, because the latest attempt may still
-     * be executed.
+     * <p>A leader can refuse a call {@linkplain ProblemCode#isBeforeLog without putting it into the log}. Such a refusal is ignored unless
+     * it comes from the leader and term that the call was last sent to, because a newer attempt may still succeed.
      *
      * @param number the call's number in its {@link RequestId}
+     * @param term the leader that answered, and its term
      * @param respond answers the client, given the client's call id
      */
     public void onAnswer(long callIncarnation, long number, Leadership term, Reply reply, LongConsumer respond) {
@@ -356,11 +363,15 @@ public final class Gateway {
     }
 
     /**
-     * Gives a call a new number in its {@link RequestId} and sends it again, because the leader has asked for that. The cell has not
-     * executed the call under the old {@code number}, and never will.
+     * Gives a call a new {@link RequestId} and schedules an immediate resend. This is safe because the cell has not executed the call under
+     * the old id, and never will.
      *
-     * <p>The leader requests this in two cases: the call's incarnation is outdated, or so many later calls have overtaken it that the cell
-     * could not reliably detect a duplicate of it.
+     * <p>The leader asks for a new id in two cases:
+     *
+     * <ul>
+     *   <li>The id contains an outdated incarnation number (the number that identifies one run of this replica).
+     *   <li>So many newer calls have overtaken this call that the cell can no longer reliably deduplicate it.
+     * </ul>
      */
     public void renumber(long callIncarnation, long number, Leadership term, long nowNanos) {
         OpenCall call = findOpenCall(callIncarnation, number);
@@ -388,12 +399,13 @@ public final class Gateway {
     }
 
     /**
-     * Raises this process's incarnation number if an earlier process of this replica has used a higher one, because the cell would
-     * otherwise ignore this process's calls. {@code known} is the highest incarnation number in any call that the cell has executed for
-     * this replica.
+     * Raises the incarnation number, which identifies this run of the replica, if an earlier run used a higher one. Otherwise the cell
+     * would ignore this run's calls as outdated.
      *
-     * <p>The first incarnation number is derived from the creation time of the data directory. So an earlier process can have a higher
-     * number if the directory was recreated while the clock was behind.
+     * <p>Incarnation numbers normally grow with each run, starting from the creation time of the data directory. They can go backwards if
+     * the directory is recreated while the clock is behind.
+     *
+     * @param known the highest incarnation number in any call that the cell has executed for this replica
      */
     public void raiseIncarnationAbove(long known) {
         if (known > incarnation) {
@@ -430,8 +442,10 @@ public final class Gateway {
     }
 
     /**
-     * Handles a notice from {@code leader} that a call was addressed to an outdated term. {@code sequence} is that leader's current term.
-     * If this gateway knows the same leader but an older term, it adopts the new term and marks all open calls to be sent again.
+     * Adopts the leader's current term and marks all open calls for resending, after the leader has reported that a call carried an
+     * outdated term. Ignores the report unless it concerns a call from this process, comes from the known leader, and names a newer term.
+     *
+     * @param sequence the leader's current term
      */
     public void onOutdatedTerm(long callIncarnation, int leader, long sequence) {
         boolean isOwn = callIncarnation == incarnation || callIncarnation == initialIncarnation;
@@ -482,8 +496,8 @@ public final class Gateway {
                 abandonCall(call.callId);
                 host.respond(call.callId, new Reply.Failed(timeoutProblem(call)));
             } else if (call.largeWrite != null && call.retryPostponementsLeft > 0 && host.isLineBusy(knownLeaderId)) {
-                // Postpone the retry, because the answer is probably only delayed. The leader replicates the large
-                // write to this replica over the same busy link, ahead of the answer.
+                // Postpone the retry, because the answer is probably just late. The leader first replicates the large
+                // write to this replica, and the answer queues up behind that data on the busy link.
                 call.retryPostponementsLeft--;
                 scheduleRetry(call, FIRST_RETRY_DELAY_NANOS, nowNanos);
             } else {
@@ -495,8 +509,10 @@ public final class Gateway {
     }
 
     /**
-     * Sends the open calls to a new leader. If more than {@link #MAX_DUE_CALLS_PER_STEP} keep-alives are open, they are scheduled instead
-     * of being sent here. {@link #processDueCalls} then sends them in batches, which keeps each iteration of the replica's main loop short.
+     * Sends the open calls to a new leader.
+     *
+     * <p>If there are more than {@link #MAX_DUE_CALLS_PER_STEP} keep-alives, sending them all at once would stall the replica's main loop.
+     * In that case, the keep-alives are left for {@link #processDueCalls} to send in batches.
      */
     private void sendAllToNewLeader(long nowNanos) {
         boolean hasManyKeepAlives = admission.keepAlives().used() > MAX_DUE_CALLS_PER_STEP;
@@ -515,8 +531,14 @@ public final class Gateway {
     }
 
     /**
-     * Sends a call to the new leader, unless it has already been sent there. Skips a call that is still queued, has timed out, or was
-     * answered while other calls were being sent.
+     * Sends a call to the new leader. Does nothing if the call:
+     *
+     * <ul>
+     *   <li>has already been sent to that leader;
+     *   <li>is still in the queue of large writes;
+     *   <li>was answered in the meantime, while other calls were being sent; or
+     *   <li>has timed out.
+     * </ul>
      */
     private void sendIfUnsent(OpenCall call, long nowNanos) {
         if (call.sentToLeaderId == 0

@@ -1,7 +1,7 @@
 /**
  * Forwards the calls of a replica's own clients to the current leader and returns the answers.
  *
- * <p>Knows open calls, retries and timeouts, but not what a call does.
+ * <p>This package tracks unanswered calls, retries them and times them out. What a call does is implemented elsewhere.
  */
 @NullMarked
 package io.lockservice.gateway;

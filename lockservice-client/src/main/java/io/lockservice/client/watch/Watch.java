@@ -34,8 +34,10 @@ public final class Watch implements AutoCloseable {
     /**
      * Starts the watch, unless it is already running.
      *
-     * @return a future that succeeds once the watch is guaranteed to report every later change, or fails if a request to the cell fails
-     *     before then. After a failure, the watch keeps trying until it is closed, and you may call this method again
+     * <p>If a request to the cell fails during startup, the returned future fails, but the watch keeps retrying until it is closed. You may
+     * then call this method again.
+     *
+     * @return a future that succeeds once the watch is guaranteed to report every later change
      */
     public Future<Void> start() {
         return feed.start();

@@ -70,24 +70,28 @@ public final class WatchEvent {
     }
 
     /**
-     * Same as {@link #name}, but begins with {@code /ls/local} if the watched name does. A {@link TreeCache} names its nodes in the same
-     * way.
+     * Returns the node's full name, with the cell spelled as in the name that you watch: {@code local} or the cell's real name. A
+     * {@link TreeCache} spells names in the same way. Like {@link #name}, the result is empty for the expiry of a session.
      */
     public String nameAsWatched() {
         return name().isEmpty() ? "" : PendingTreeState.spelledLike(watchedName, name());
     }
 
     /**
-     * Returns the node's stat at the end of this revision. Returns null for a deleted node, unless the node had a
-     * {@linkplain Stat#ledger ledger} (ZooKeeper-style counters and attributes), in which case its last stat is returned.
+     * Returns the node's stat at the end of this event's revision.
+     *
+     * <p>If the node was deleted, the result is normally null. Only a node with
+     * {@linkplain Stat#ledger ZooKeeper-style counters and attributes} reports its last stat instead.
      */
     public @Nullable Stat stat() {
         return rawEvent.stat();
     }
 
     /**
-     * The file's new content, if this event creates or writes a file. Null if the file has since been written again or deleted, because the
-     * cell keeps no old contents for events. A later event then reports that change. Do not modify the bytes.
+     * Returns the file's new content, if this event creates or writes a file. Do not modify the bytes.
+     *
+     * <p>The cell does not store content with its events. So the result is null if the file has already been overwritten or deleted, in
+     * which case a later event reports the newer change.
      */
     public @Nullable Content content() {
         return content;

@@ -9,9 +9,16 @@ public interface WatchListener extends OutageListener {
     void changed(List<WatchEvent> events);
 
     /**
-     * Called when the watch has missed events. The listener should then read the current state again. The watch continues after
-     * {@link Gap#revision}. Events are missed if the cell has already discarded them, if the events of one revision do not fit into a
-     * reply, or if the cell was recreated or restored.
+     * Reports that the watch has missed events, so the listener should read the current state again. The watch continues after
+     * {@link Gap#revision}.
+     *
+     * <p>The possible causes are:
+     *
+     * <ul>
+     *   <li>The cell has already discarded the events.
+     *   <li>The events of one revision do not fit into a reply.
+     *   <li>The cell was recreated, or restored from a backup.
+     * </ul>
      */
     default void missed(Gap gap) {}
 }

@@ -40,9 +40,10 @@ public final class WatchOptions {
     }
 
     /**
-     * Returns a copy that reports the events after this revision, instead of those after the start of the watch. A revision that the cell
-     * has not reached is reported as a {@link Gap}. To resume from a revision that you have stored, use {@link #since(long, String)}, which
-     * also detects that the cell was replaced.
+     * Returns a copy that reports the events after {@code revision}. By default, a watch reports only what happens after it starts. If the
+     * cell has not reached {@code revision} yet, the watch reports a {@link Gap}.
+     *
+     * <p>To resume from a stored revision, use {@link #since(long, String)}, which also detects whether the cell has been replaced.
      */
     public WatchOptions since(long revision) {
         return since(revision, "");

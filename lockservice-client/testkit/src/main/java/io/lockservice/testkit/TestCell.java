@@ -9,11 +9,13 @@ import java.util.Map;
 /**
  * A cell for tests: real replicas in this JVM, each with its own ports and data. The test decides what fails; nothing fails by itself.
  *
- * <p>Each client has a name, and reaches the cell through its own simulated network, which has the same name. Every call returns after it
- * has taken effect, and throws {@link IllegalStateException} if that takes more than 30 s. Use the cell from one thread at a time, and not
- * from an event loop.
+ * <p>Each client reaches the cell through its own simulated network, which is named after the client.
  *
- * <p>Later releases may add methods, so do not implement this interface.
+ * <ul>
+ *   <li>Every method blocks until it has taken effect, or throws {@link IllegalStateException} after 30 s.
+ *   <li>Use the cell from one thread at a time, and never from an event loop.
+ *   <li>Do not implement this interface, because later releases may add methods.
+ * </ul>
  */
 public interface TestCell extends AutoCloseable {
     /**
@@ -33,12 +35,12 @@ public interface TestCell extends AutoCloseable {
     }
 
     /**
-     * Returns the cell that all tests of this JVM share, starting it on first use. The cell runs until the JVM ends, because frameworks
-     * keep an application running from one test class to the next. Do not close the cell.
+     * Returns the cell that all tests in this JVM share, starting it on first use.
      *
-     * <p>The first call copies the result of {@code properties(APPLICATION)} into the system properties. From then on
-     * {@code LockService.connect()} and the Spring Boot starter use this cell, regardless of environment variables and the application's
-     * configuration files.
+     * <p>The first call copies the cell's connection settings, {@code properties(APPLICATION)}, into the system properties. From then on,
+     * {@code LockService.connect()} and the Spring Boot starter use this cell, regardless of environment variables and configuration files.
+     *
+     * <p>Do not close the cell. It must run until the JVM exits, because frameworks reuse a running application across test classes.
      */
     static TestCell shared() {
         return SharedCell.get();
@@ -51,9 +53,10 @@ public interface TestCell extends AutoCloseable {
     LockService client(String name, Duration lease);
 
     /**
-     * Returns connection properties, such as {@code lockservice.urls}, for a client that the program creates itself. That client connects
-     * through a simulated network called {@code name}. Both {@code LockService} and the Spring Boot starter read these settings from the
-     * system properties. In a secured cell, {@code name} is also the client's principal.
+     * Returns connection properties, such as {@code lockservice.urls}, for a client that you create yourself. If you set them as system
+     * properties, {@code LockService} and the Spring Boot starter pick them up.
+     *
+     * @param name the name of the simulated network through which the client connects. In a secured cell, it is also the client's principal
      */
     Map<String, String> properties(String name);
 
@@ -126,7 +129,7 @@ public interface TestCell extends AutoCloseable {
     /** Ends all faults, and waits until all replicas have caught up. */
     void repair();
 
-    /** Closes every {@link #client}, so that its name is free again. The files stay. */
+    /** Closes all {@linkplain #client clients}, so that their names can be reused. The cell's files are kept. */
     void closeClients();
 
     /** Closes the clients and the cell, and deletes its data. */
@@ -155,8 +158,8 @@ public interface TestCell extends AutoCloseable {
         }
 
         /**
-         * Whether the cell has TLS, and refuses callers without a certificate; default false. The client named {@code operator} has all
-         * permissions.
+         * Whether the cell uses TLS and requires client certificates; default false. In a secured cell, the client named {@code operator}
+         * has all permissions.
          */
         public Builder secured(boolean value) {
             isSecured = value;

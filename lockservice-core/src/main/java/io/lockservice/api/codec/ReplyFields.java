@@ -13,9 +13,10 @@ final class ReplyFields {
     private ReplyFields() {}
 
     /**
-     * Writes a {@link Reply.SessionDetail} or a {@link Reply.SessionPage}. A reply that includes principals has its own tag, which older
-     * replicas cannot decode. That is safe: principals are recorded only with strict ACLs, and strict ACLs cannot be enabled while the
-     * cell has older replicas.
+     * Writes a {@link Reply.SessionDetail} or a {@link Reply.SessionPage}.
+     *
+     * <p>A reply that includes principals uses a newer tag. Replicas that are too old to decode the tag never receive it: the cell records
+     * principals only once strict ACLs are enabled, which requires all replicas to be upgraded first.
      */
     static void writeSessionReply(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
@@ -51,8 +52,10 @@ final class ReplyFields {
     }
 
     /**
-     * Writes the paging data of a reply if {@code hasField} is true, and otherwise nothing. Only replies to requests with a limit have this
-     * field. Older replicas cannot decode it, but they send no such requests.
+     * Writes the paging data of a reply, if {@code hasField} is true.
+     *
+     * <p>Replicas of older releases cannot decode paging data, but never receive any: a reply includes it only if the request set a page
+     * limit, which those replicas never do.
      */
     private static void writePagingData(WireWriter out, Reply.@Nullable Part part, boolean hasField) {
         if (hasField) {

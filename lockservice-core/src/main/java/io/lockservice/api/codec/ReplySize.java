@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Defines the size limits of a reply, and estimates the size of its parts as JSON. All numbers are bytes. */
 public final class ReplySize {
-    /** The size limit for one page of a list. A page may exceed it by one entry. A transaction may always read at least this many bytes. */
+    /**
+     * The size limit for one page of a list. A page may exceed it by one entry.
+     *
+     * <p>It also limits how much a transaction may read, unless the cell's maximum file size is larger.
+     */
     public static final int PAGE_BYTES = 1 << 20;
 
     /** The maximum size of a reply that is not split into pages: a whole session, a whole lock, one service, the events of one revision. */
@@ -42,8 +46,8 @@ public final class ReplySize {
     }
 
     /**
-     * Estimates the size of the lists in the reply to a read. File contents are counted in a page of descendants and in a rollback plan,
-     * but not in a read of a single file.
+     * Estimates the total size of the list entries in a reply, such as children, events or sessions. The estimate includes the file
+     * contents in a page of descendants or a rollback plan. Returns 0 for the reply to a read of a single file, which contains no list.
      */
     public static long of(Reply reply) {
         if (reply instanceof Reply.Children page) {
@@ -84,7 +88,8 @@ public final class ReplySize {
     }
 
     /**
-     * Estimates the size of one node in a page of descendants, including its content. JSON writes a control character as up to six bytes.
+     * Estimates the size of one node in a page of descendants, including its content. Each control character in the content counts as six
+     * bytes, the length of its longest JSON escape sequence.
      */
     public static long withContent(Reply.Descendant node) {
         long bytes = of(node.stat());

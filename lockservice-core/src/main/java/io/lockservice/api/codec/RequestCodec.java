@@ -238,8 +238,8 @@ public final class RequestCodec {
     }
 
     /**
-     * Reads the request inside a {@link Request.Cached}. Rejects a kind that cannot be cached before decoding it, which also rules out
-     * nesting.
+     * Reads the request inside a {@link Request.Cached}. A request that is not cacheable is rejected before its fields are decoded, so one
+     * {@code Cached} cannot be nested in another.
      */
     private static Request.Read readCacheable(WireReader in) {
         RequestKind kind = readKind(in);

@@ -3,9 +3,9 @@ package io.lockservice.api.event;
 import io.lockservice.api.InvalidSequencer;
 
 /**
- * An event for one session, sent with its keep-alives until the session acknowledges it (Burrows, section 2.5).
+ * An event for one session. The cell repeats it in keep-alive replies until the session acknowledges it (Burrows, section 2.5).
  *
- * @param seq sequence number within the session, from 1; an event that a later one has replaced leaves a gap
+ * @param seq the sequence number within the session, from 1. There can be gaps, because a newer event can replace an older one
  * @param notice what happened
  */
 public record SessionEvent(long seq, Notice notice) {
@@ -13,8 +13,13 @@ public record SessionEvent(long seq, Notice notice) {
     public sealed interface Notice {}
 
     /**
-     * A cell event that is delivered to this session. A session receives the events that its handles subscribe to. It is also notified when
-     * it is granted a lock requested with {@code keepPlace}, the option that keeps a request queued after its wait ends.
+     * A cell event that is delivered to this session. A session receives:
+     *
+     * <ul>
+     *   <li>the events that its handles subscribe to;
+     *   <li>the grant of any lock that it requested with {@code keepPlace}, the option that keeps a request queued after its wait times
+     *       out.
+     * </ul>
      */
     public record Happened(Event event) implements Notice {}
 

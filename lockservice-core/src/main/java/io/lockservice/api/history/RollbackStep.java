@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a rollback does to one node.
  *
- * @param revision the revision of the version that is restored; 0 if none is
- * @param current the version that the node must still have; null for a node that is created
- * @param content the content to write to a file; null if the step is not in the plan's first transaction
+ * @param revision the revision of the version to restore; 0 if the step restores no version
+ * @param current the node's expected version, for compare-and-swap; null if the step creates the node
+ * @param content the content to write to a file. A large rollback takes several transactions, and this is null for steps beyond the first
+ *     transaction
  */
 public record RollbackStep(
         Name name,
@@ -38,7 +39,10 @@ public record RollbackStep(
         }
     }
 
-    /** Returns a copy without the content, for a step that a plan shows but does not execute in its first transaction. */
+    /**
+     * Returns a copy without the content. If a rollback takes several transactions, its plan includes content only for the steps of the
+     * first transaction.
+     */
     public RollbackStep withoutContent() {
         return new RollbackStep(name, action, kind, revision, current, null);
     }

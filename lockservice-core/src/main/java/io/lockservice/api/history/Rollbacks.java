@@ -16,11 +16,11 @@ public final class Rollbacks {
     private Rollbacks() {}
 
     /**
-     * Builds the first transaction of a rollback plan; a large rollback needs several. The transaction fails if any of its nodes has
-     * changed since the plan was made.
+     * Builds the first transaction of a rollback plan; a large rollback needs several. The transaction fails if a node that it writes or
+     * deletes has changed since the plan was made.
      *
-     * <p>The transaction reads the stat of each node before deleting it, so that its reply names the deleted nodes. A retried rollback
-     * needs those names to report what was done: it gets the stored reply of the first attempt, but not that attempt's plan.
+     * <p>Each deletion is preceded by a read of the node's stat, so that the reply contains the names of the deleted nodes. This matters if
+     * a client retries the rollback: the original plan is gone by then, and only the stored reply shows what was deleted.
      */
     public static Request.Transaction transaction(Reply.RollbackPlan plan) {
         List<Request> operations = new ArrayList<>();

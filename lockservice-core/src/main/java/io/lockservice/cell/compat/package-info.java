@@ -1,6 +1,6 @@
 /**
- * Preserves how the commands of released versions behave. That behaviour is part of the format of the log: never change it, and add no case
- * for a new request.
+ * Preserves how the commands of released versions behave. Replaying an existing log depends on this behaviour, so treat it as part of the
+ * log format: never change it, and do not extend this package to handle new kinds of requests.
  */
 @NullMarked
 package io.lockservice.cell.compat;

@@ -88,8 +88,10 @@ final class LockWrites {
     }
 
     /**
-     * Ends a lock-delay early, and grants the lock to its former holder, which now has a new session. The delay protects other clients from
-     * requests that the former holder still has in flight. That holder needs no such protection, because the requests are its own.
+     * Ends a lock-delay early, and grants the lock back to its former holder under a new session.
+     *
+     * <p>This is safe because the delay exists only to protect other clients from the former holder's in-flight requests. A client needs no
+     * protection from its own requests.
      */
     private Reply reclaim(Name name, Lock.Delay delay, Lock.Waiting newWaiter, Change change) {
         state.endDelay(name, delay, change);
@@ -206,9 +208,7 @@ final class LockWrites {
         return new Reply.ForceReleased(holders);
     }
 
-    /**
-     * Grants locks to the next chunk of waiters. This continues the work of an earlier command that had too many grants to make at once.
-     */
+    /** Makes the next batch of pending lock grants. Grants are left pending when a command unblocks too many waiters to handle at once. */
     void grantNextChunk(Change change) {
         int size = state.pendingWork().chunkSize();
         for (Name name : state.pendingWork().grants().limit(size).toList()) {
