@@ -19,9 +19,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the members of a group to a listener until the watch is closed. An event from the cell only says which member may have changed.
- * The watch then reads that member's state and compares it with the state last reported, so no change is reported twice. If the cell has
- * already discarded events that the watch has not seen, the watch compares all members.
+ * Reports the members of a group to a listener until the watch is closed.
+ *
+ * <p>The watch treats an event from the cell only as a hint that a member may have changed. It reads that member's state and compares it
+ * with the state last reported, so no change is reported twice. If the watch has missed events because the cell discarded them, it checks
+ * all members.
  */
 public final class MemberWatch implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(MemberWatch.class);
@@ -159,8 +161,11 @@ public final class MemberWatch implements AutoCloseable {
     }
 
     /**
-     * Reads the members in {@link #idsToCheck} one after the other, and reports their changes. After a failure, the rest stay there for the
-     * next poll. All steps share one promise, because nested futures would overflow the stack in a large group.
+     * Reads the members in {@link #idsToCheck} one by one, and reports their changes. If a read fails, the unchecked ids are kept for the
+     * next poll.
+     *
+     * @param compared completed when all members are checked. The recursive calls share this promise, because one nested future per member
+     *     would overflow the stack in a large group
      */
     private void checkNextMember(Promise<Void> compared) {
         if (closed || idsToCheck.isEmpty()) {

@@ -61,8 +61,10 @@ public final class Membership {
     }
 
     /**
-     * Whether this program is definitely still a member. The check uses the local clock and sends no request. The result becomes false
-     * before the other members can see this one disappear, and true again if the session turns out to be alive.
+     * Whether this program is definitely still a member. The check uses the local clock and sends no request.
+     *
+     * <p>If the session is not renewed in time, the result becomes false before the other members can see this member disappear. It becomes
+     * true again if the session turns out to be alive.
      */
     public boolean isMember() {
         return !ended && session.state() == Session.State.SAFE;

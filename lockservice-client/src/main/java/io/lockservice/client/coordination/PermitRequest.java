@@ -24,8 +24,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a permit. It takes a permit at once if the free permits outnumber the waiting requests. Otherwise it waits until it is
- * first in the queue, takes the next permit that becomes free, and lets the next request proceed.
+ * A request for a permit of a semaphore.
+ *
+ * <p>If there are more free permits than waiting requests, this request takes a permit at once. Otherwise it joins the queue. The request
+ * at the head of the queue takes the next permit that becomes free, and then leaves the queue.
  */
 public final class PermitRequest extends PendingLock {
     /** How long a request that has timed out waits for the list of holders, which its exception includes. */
@@ -38,7 +40,7 @@ public final class PermitRequest extends PendingLock {
     private static final long TRY_ACQUIRE_RETRY_LIMIT_MS = 2_000;
 
     private static final long SHORT_POLL_MS = 500;
-    private static final long POLL_MS = 20_000;
+    private static final long LONG_POLL_MS = 20_000;
 
     private final Session session;
     private final String name;
@@ -46,8 +48,8 @@ public final class PermitRequest extends PendingLock {
     private final Promise<Void> cleanedUp = Promise.promise();
 
     /**
-     * The locks requested so far, for a place in the queue or for a permit. They are cancelled or released when this request ends. The
-     * permit that is handed to the caller is removed from this list beforehand, so that it stays held.
+     * The lock requests to cancel or release when this request ends. Each is for a place in the queue or for a permit. A permit that is
+     * handed to the caller must stay held, so its lock request is removed from this list.
      */
     private final List<LockRequest> lockRequests = new ArrayList<>();
 
@@ -133,9 +135,14 @@ public final class PermitRequest extends PendingLock {
     }
 
     /**
-     * Called when no permit is available to this request. A request with a wait time joins the queue. A {@code tryAcquire} fails at once if
-     * {@code free} is 0. Otherwise it keeps trying for up to {@link #TRY_ACQUIRE_RETRY_LIMIT_MS}, because a permit may be left over after
-     * the earlier requests are served.
+     * Decides how this request continues when no permit is available to it.
+     *
+     * <ul>
+     *   <li>A request that may wait joins the queue.
+     *   <li>A {@code tryAcquire} fails at once if {@code free} is 0.
+     *   <li>Any other {@code tryAcquire} keeps trying for up to {@link #TRY_ACQUIRE_RETRY_LIMIT_MS}, because a permit may be left over once
+     *       the earlier requests are served.
+     * </ul>
      *
      * @param free the number of permits that nobody holds, but that earlier requests are waiting for
      */
@@ -277,13 +284,17 @@ public final class PermitRequest extends PendingLock {
         }
 
         /**
-         * Returns how long to wait before looking for a free permit again. The interval is long if all permits are held, because a release
-         * sends an event. Otherwise it is short, because a permit can become available without an event: when its lock-delay ends, or when
-         * this session notices that it has lost the permit.
+         * Returns how long to wait before looking for a free permit again.
+         *
+         * <ul>
+         *   <li>If all permits are held, the interval is long, because the cell sends an event when one is released.
+         *   <li>Otherwise the interval is short, because a permit may become available without an event. That happens when a lock-delay
+         *       ends, or when this session notices that it has lost a permit.
+         * </ul>
          */
         @Override
         public long pollMs() {
-            return areAllPermitsHeld ? POLL_MS : SHORT_POLL_MS;
+            return areAllPermitsHeld ? LONG_POLL_MS : SHORT_POLL_MS;
         }
 
         private Future<Boolean> tryTakeAnySlot(Iterator<String> free) {

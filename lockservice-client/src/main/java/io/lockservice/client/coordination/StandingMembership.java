@@ -45,9 +45,7 @@ public final class StandingMembership implements AutoCloseable {
         /** The program is in the group, for the first time or again. */
         void joined(Membership membership);
 
-        /**
-         * The last membership has ended; the program tries to join again. Not called after {@link StandingMembership#close}.
-         */
+        /** Reports that the program has lost its membership and will try to rejoin. Not called after {@link StandingMembership#close}. */
         default void lost(LockServiceException reason) {}
     }
 
@@ -149,8 +147,8 @@ public final class StandingMembership implements AutoCloseable {
     }
 
     /**
-     * Tries to join again after a pause. A join can fail for a while after a loss, because the old member keeps the id until its session
-     * has expired in the cell too.
+     * Tries to join again after a pause. Rejoining can fail for a while, because the client considers a session expired before the cell
+     * does. Until the cell expires the old session, the member id is still taken.
      */
     private void retryLater(Throwable failure) {
         failures++;

@@ -54,8 +54,8 @@ public final class Waiting<T> {
         }
 
         /**
-         * Undoes the side effects of {@link #isMet}, such as acquired locks, if the wait fails or is cancelled. If a check is running then,
-         * this method is called after that check has finished.
+         * Undoes the side effects of {@link #isMet}, such as acquired locks, after the wait has failed or been cancelled. Any {@code isMet}
+         * check in progress completes before this method is called.
          */
         default Future<Void> undo() {
             return Future.succeededFuture();

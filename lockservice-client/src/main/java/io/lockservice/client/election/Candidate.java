@@ -6,8 +6,10 @@ package io.lockservice.client.election;
  */
 public interface Candidate {
     /**
-     * This program leads until {@link #revoked()} is called. The method may return at once, or do the leader's work itself: the
-     * thread is interrupted when the leadership ends. If the method throws, even an {@link Error}, the leadership is given up.
+     * Starts the leader's work after this program has been elected. When the leadership ends, {@link #revoked()} is called.
+     *
+     * <p>This method may return at once, or do the work itself. If it is still running when the leadership ends, its thread is interrupted.
+     * If it throws anything, even an {@link Error}, the program gives up the leadership.
      *
      * @param leadership send its token with everything that the leader writes to other systems
      * @throws Exception any failure of the leader's work
@@ -15,11 +17,15 @@ public interface Candidate {
     void elected(Leadership leadership) throws Exception;
 
     /**
-     * Called when this program must stop leading. Runs once for each call to {@link #elected}, after {@code elected} has returned.
+     * Stops the leader's work after the leadership has ended. Runs once for each call to {@link #elected}, after that call has returned.
      *
-     * <p>Unless the lock was already lost, the leadership ends while the lease still has at least the
-     * {@linkplain ElectionOptions#stopMarginMs stop margin} left, so that this method has time to stop the work. Other candidates can then
-     * get the lock only after this method has returned or the lease has ended.
+     * <p>Two guarantees give this method time to stop the work. Neither applies if the lock has already been lost.
+     *
+     * <ul>
+     *   <li>When the leadership ends, the session's lease is still valid for at least the
+     *       {@linkplain ElectionOptions#stopMarginMs stop margin}.
+     *   <li>No other candidate gets the lock until this method has returned or the lease has ended.
+     * </ul>
      *
      * @throws Exception if stopping fails. The exception is logged, and the lock is released anyway
      */

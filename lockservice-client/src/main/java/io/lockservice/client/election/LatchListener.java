@@ -6,7 +6,8 @@ package io.lockservice.client.election;
  */
 public interface LatchListener {
     /**
-     * This program leads. If a listener throws, the leadership is given up after all listeners were called.
+     * Notifies the listener that this program has become the leader. If a listener throws, the latch still calls the remaining listeners,
+     * and then gives up the leadership.
      *
      * @param leadership send its token with everything that the leader writes to other systems
      */

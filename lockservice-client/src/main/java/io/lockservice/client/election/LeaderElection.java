@@ -29,14 +29,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this program a candidate in an election until {@link #close()} is called. The leader is the program that holds the lock on the
- * election's node (Burrows, sections 2.1 and 2.4). When a leadership ends, the program becomes a candidate again, with a new session if the
- * old one has expired. A new leadership is always a new {@link Leadership} object.
+ * election's node (Burrows, sections 2.1 and 2.4).
  *
- * <p>The order is always the same: elected, revoked, lock released, candidate again at the end of the queue. Each leadership has a larger
- * token than the ones before. If the session is not renewed in time, the leadership ends when only the
- * {@linkplain ElectionOptions#stopMarginMs stop margin} is left of the lease.
+ * <p>The program always goes through this cycle:
  *
- * <p>{@code resign()} and {@code close()} free the lock with one write, and without a lock-delay.
+ * <ol>
+ *   <li>It is elected, and gets a new {@link Leadership} with a larger token than all earlier ones.
+ *   <li>The leadership ends, and {@link Candidate#revoked} is called.
+ *   <li>The lock is released. With {@code resign()} or {@code close()}, this takes one write and causes no lock-delay.
+ *   <li>The program rejoins the queue at the back, with a new session if the old one has expired.
+ * </ol>
+ *
+ * <p>If the session is not renewed in time, the leadership ends shortly before the lease does, so that the leader has time to stop. This
+ * interval is the {@linkplain ElectionOptions#stopMarginMs stop margin}.
  *
  * <table>
  * <caption>States of a candidacy</caption>
@@ -131,8 +136,10 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Creates an election and starts its candidacy. {@code handleOnLoop} may handle a new leadership directly on the event loop, which
-     * saves a thread. If it returns true, {@code candidate} is not called for that leadership.
+     * Creates an election and starts its candidacy.
+     *
+     * @param handleOnLoop is offered each new leadership first, on the event loop. It returns true if it has handled the leadership, in
+     *     which case {@code candidate} is not called and no callback thread is needed
      */
     static LeaderElection createAndStart(
             LockServiceClient client,
@@ -186,8 +193,8 @@ public final class LeaderElection implements AutoCloseable {
      */
     public Future<Void> shutdown() {
         boolean isCallback = UserCode.isCaller();
-        // If a callback calls this while the election is already closing, succeed at once. The shutdown waits for the
-        // candidate's callback to return, so a callback that waited for the shutdown would deadlock.
+        // Succeed at once if the caller is a callback and the election is already closing. Otherwise the callback and
+        // the shutdown could deadlock, each waiting for the other to finish.
         return loop.call(() -> state == State.CLOSED && isCallback ? Future.succeededFuture() : closeOnLoop());
     }
 
@@ -358,10 +365,12 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Logs a failure and campaigns again after a pause, which grows with each failure.
+     * Logs a failure and campaigns again after a pause. The pause grows with each failure, but stays short in two cases:
      *
-     * <p>The pause stays short if the cell did not answer, because that attempt has already taken a whole operation timeout. It also stays
-     * short if the cell has accepted this client before but now refuses its credentials, because they may be renewed at any moment.
+     * <ul>
+     *   <li>The cell did not answer. The failed attempt has already taken a whole operation timeout.
+     *   <li>The cell accepted this client earlier, but now refuses its credentials. They may be renewed at any moment.
+     * </ul>
      */
     private void campaignAfterPause(String why, @Nullable Throwable failure) {
         if (state == State.CLOSED) {

@@ -22,11 +22,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link LeaderElection} for programs that ask whether they lead, or wait until they do, instead of implementing callbacks. It is a
- * candidate from its start until it is closed. When a leadership ends, it becomes a candidate again, at the end of the queue.
+ * A {@link LeaderElection} that a program can poll or wait on, instead of implementing callbacks. Thread-safe.
  *
- * <p>The latch decides locally whether it leads, from its lock, the session's lease and the clock. Each time it wins, it creates a new
- * {@link Leadership}. One that has ended stays ended, even if the latch wins again. Thread-safe.
+ * <p>The latch is a candidate from {@link #start()} until {@link #close()}. Each win creates a new {@link Leadership}; an earlier one never
+ * becomes valid again. When a leadership ends, the latch rejoins the queue at the back.
+ *
+ * <p>{@link #hasLeadership()} sends no request: it checks the local state of the lock, the session's lease and the clock.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class LeaderLatch implements AutoCloseable {
@@ -279,10 +280,11 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * If the latch has no listeners, {@linkplain #publishLeadership publishes} the leadership at once and returns true.
+     * Makes the leadership visible to the program at once if the latch has no listeners. Returns whether the latch has none.
      *
-     * <p>Otherwise returns false, and the listeners' thread publishes the leadership just before calling {@link LatchListener#isLeader}.
-     * Publishing any earlier could let the program see a leadership for which {@link LatchListener#notLeader} is never called.
+     * <p>With listeners, {@link #publishLeadership} runs later, on their thread, just before {@link LatchListener#isLeader}. That thread
+     * skips a leadership that has already ended. If such a leadership were published here, the program could see it begin but would never
+     * get the matching {@link LatchListener#notLeader} call.
      */
     private boolean publishIfNoListeners(Leadership newLeadership) {
         boolean hasNone = listeners.copy().isEmpty();

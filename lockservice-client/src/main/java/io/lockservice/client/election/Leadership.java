@@ -5,8 +5,9 @@ import io.lockservice.client.lock.HeldLock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One period during which a program leads. Whether it still lasts is decided locally, from its lock, the session's lease and the clock.
- * Once it has ended, it never begins again. Thread-safe.
+ * One uninterrupted period during which a program leads. A leadership that has ended never resumes. Thread-safe.
+ *
+ * <p>{@link #isLeader()} sends no request: it checks the local state of the lock, the session's lease and the clock.
  */
 public final class Leadership {
     private final HeldLock lock;
@@ -69,7 +70,8 @@ public final class Leadership {
     }
 
     /**
-     * Keeps the lock until the lease runs out, even if the election is closed. Use it if the leader's work cannot be stopped.
+     * Prevents the lock from being released when the election is closed, so that it stays held until the session's lease runs out. Call
+     * this if the leader's work cannot be stopped.
      *
      * @hidden
      */

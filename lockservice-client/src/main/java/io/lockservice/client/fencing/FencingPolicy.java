@@ -17,20 +17,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which lock a request to an HTTP server needs, and checks the {@code Lockservice-Sequencer} header, with which the sender shows
- * that it holds that lock. A request is refused
+ * Decides which lock an HTTP request needs, and checks that the sender holds it. The sender shows this by passing the lock's sequencer in
+ * the {@code Lockservice-Sequencer} header. Immutable and thread-safe.
+ *
+ * <p>A refused request has no effect, and gets one of these errors:
  *
  * <ul>
- *   <li>with {@code 400 bad-request} if the header is missing, repeated, or not a sequencer;
- *   <li>with {@code 412 sequencer-invalid} (the same error that the cell uses) if the sequencer belongs to another lock or a shared hold,
- *       if its token is smaller than one seen before, or if {@linkplain #confirmedBy the cell} says that it is no longer valid;
- *   <li>with {@code 503} if the cell should confirm the sequencer but did not respond ({@code no-leader}), or if the token
- *       could not be saved ({@code overloaded}). The request had no effect.
+ *   <li>{@code 400 bad-request}: the header is missing, repeated, or not a sequencer.
+ *   <li>{@code 412 sequencer-invalid}: the sequencer belongs to another lock or a shared hold, has a smaller token than one seen before, or
+ *       is no longer valid {@linkplain #confirmedBy according to the cell}. The cell itself uses the same error.
+ *   <li>{@code 503 no-leader}: the cell was asked to confirm the sequencer, but did not respond.
+ *   <li>{@code 503 overloaded}: the token could not be saved.
  * </ul>
  *
- * <p>A sequencer alone does not prove that the cell issued it, and a forged one with a huge token locks out everybody else.
- * Use a policy without {@link #confirmedBy} only for callers that are trusted or authenticated by other means. Immutable
- * and thread-safe.
+ * <p>A sequencer can be forged, and a forged one with a huge token would lock out everybody else. So use {@link #confirmedBy}, unless the
+ * callers are trusted or authenticated by other means.
  */
 public final class FencingPolicy {
     /** The HTTP header that carries the sequencer. */

@@ -33,9 +33,11 @@ public final class FileTokenStore implements TokenStore, Closeable {
     private static final String CHECKSUM_PREFIX = "crc32c ";
 
     /**
-     * The prefix of the system properties that mark a token file as open in this JVM; all class loaders see them. A second {@link #open}
-     * must fail before it touches the lock file, because on POSIX systems, closing any descriptor of a file releases the process's lock on
-     * it.
+     * The prefix of the system properties that mark token files as open in this JVM. System properties are used because all class loaders
+     * share them.
+     *
+     * <p>The mark makes a second {@link #open} fail without opening the lock file. Opening and closing that file would release the first
+     * store's lock: on POSIX systems, a process loses its lock on a file when it closes any descriptor of that file.
      */
     private static final String OPEN_FILE_PROPERTY_PREFIX = "io.lockservice.client.fencing.open:";
 
@@ -129,8 +131,8 @@ public final class FileTokenStore implements TokenStore, Closeable {
             }
             Map<String, Long> all = new TreeMap<>(tokens);
             all.merge(resource, token, Math::max);
-            // Update the map only after a successful write. If the write fails, the guard refuses the request, and
-            // tries to save the token again with the next one.
+            // Update the map only after a successful write. If the write fails, the TokenGuard refuses the current
+            // request, and retries the save on the next request.
             tokens.putAll(runUninterruptibly(() -> writeTokens(all)));
         } finally {
             accessLock.unlock();
@@ -138,7 +140,8 @@ public final class FileTokenStore implements TokenStore, Closeable {
     }
 
     /**
-     * Runs {@code work} to its end despite interrupts, which would close the files it uses. Restores the interrupt afterwards.
+     * Runs {@code work} to completion even if the thread is interrupted, and then restores the interrupt flag. An interrupt closes the file
+     * channel in use, so interrupted work is run again from the start.
      */
     private static <T> T runUninterruptibly(IoTask<T> work) throws IOException {
         boolean interrupted = Thread.interrupted();

@@ -16,9 +16,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * token is saved. Every resource takes a few hundred bytes as long as the guard exists, so do not let clients choose the
  * resource names.
  *
- * <p>{@link #admit} checks the token at the time of the call. If the write happens later, a larger token may be admitted in
- * between. To prevent that, use {@link #write}, or let the storage compare the token, as with
- * {@code WHERE fence_token <= ?} in SQL.
+ * <p>{@link #admit} checks the token only at the time of the call, so a larger token may be admitted before the caller writes to the
+ * resource. To close this gap, use {@link #write}, or let the storage compare the token, as with {@code WHERE fence_token <= ?} in SQL.
  */
 public final class TokenGuard {
     private final Map<String, LargestToken> largestTokens = new ConcurrentHashMap<>();
@@ -64,12 +63,18 @@ public final class TokenGuard {
     }
 
     /**
-     * Runs {@code action}, and admits no larger token for this resource until it has ended. Actions with the same token can run at the same
-     * time.
+     * Admits {@code token} and runs {@code action}. No larger token is admitted for this resource until the action has ended.
      *
-     * <p>A call with a larger token waits for the running actions. Calls with the old token that arrive meanwhile wait too, and are then
-     * refused. So an action must not use the same resource with a larger token, and must not wait for another thread that uses the
-     * resource. An interrupt ends the wait.
+     * <p>While an action runs, other calls of this method for the same resource behave as follows:
+     *
+     * <ul>
+     *   <li>A call with the same token runs its action concurrently.
+     *   <li>A call with a larger token waits for all running actions to end.
+     *   <li>Once a larger token is waiting, new calls with the old token wait too, and are then refused.
+     * </ul>
+     *
+     * <p>A waiting call can be interrupted. To avoid a deadlock, an action must neither use the same resource with a larger token, nor wait
+     * for another thread that uses the resource.
      *
      * @return the result of the action
      * @throws StaleTokenException if a larger token has been seen; the action did not run

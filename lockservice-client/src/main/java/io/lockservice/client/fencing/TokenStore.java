@@ -17,12 +17,11 @@ public interface TokenStore {
     Map<String, Long> load() throws IOException;
 
     /**
-     * Saves the largest token of {@code resource}, which replaces a smaller one. The token must survive a crash of the
-     * process and a power failure once this method returns. Several threads may call it at the same time, but never for the
-     * same resource.
+     * Saves {@code token} as the largest token of {@code resource}, replacing a smaller one. Once this method returns, the token must
+     * survive a process crash or a power failure. Calls may be concurrent, but never for the same resource.
      *
-     * @throws IOException if the token may not have been saved. The guard then refuses the request, and tries to save the
-     *     token again with the next one
+     * @throws IOException if the token may not have been saved. The {@link TokenGuard} then refuses the current request, and retries the
+     *     save on the next request
      */
     void save(String resource, long token) throws IOException;
 }

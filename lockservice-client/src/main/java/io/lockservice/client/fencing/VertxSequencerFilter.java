@@ -62,8 +62,8 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
                         request.resume();
                         refuse(request, finalRefusal.get());
                     } else {
-                        // Resuming first loses no data: Vert.x delivers the body in a later task, so the next handler
-                        // can still register for it or pause the request again.
+                        // It is safe to resume before calling the next handler. Vert.x delivers the body in a later
+                        // task, so that handler still has time to set a body handler or pause the request again.
                         request.resume();
                         next.handle(request);
                     }

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>With several {@code tag} parameters, an instance must have all tags. Weights are not used.
  *   <li>With TLS, certificates are checked against the service's name, unless you call {@code overrideAuthority}.
  *   <li>Host names are looked up in the background, and unknown ones are left out. Channels use no HTTP proxy.
- *   <li>If no instance is up, calls fail with {@code UNAVAILABLE}, or wait if they have {@code withWaitForReady()}. If the cell is
- *       unreachable when a service is first needed, calls fail after the client's timeout, and the channel tries again.
- *   <li>Do not call {@code disableServiceConfigLookUp()}, or {@code round_robin} keeps calling the last instance after it was
- *       drained.
+ *   <li>If no instance is up, calls fail with {@code UNAVAILABLE}, or wait if they use {@code withWaitForReady()}.
+ *   <li>If the cell is unreachable when a service is first needed, calls fail after the client's timeout, and the channel tries again.
+ *   <li>Do not call {@code disableServiceConfigLookUp()}. The resolver uses a service config to disconnect the channel when a service's
+ *       last instance is drained. Without that config, {@code round_robin} would keep calling the drained instance.
  * </ul>
  */
 public final class LockServiceNameResolverProvider extends NameResolverProvider {
@@ -44,8 +44,8 @@ public final class LockServiceNameResolverProvider extends NameResolverProvider 
      */
     public static LockServiceNameResolverProvider of(NameRegistry registry) {
         return Libraries.GRPC.start(() -> {
-            // Load StatusOr, so that a gRPC version that is too old fails here rather than at the first call. Of the
-            // classes that the resolver needs, StatusOr is the most recent addition to gRPC.
+            // Fail here, rather than at the first call, if gRPC is too old. Loading StatusOr checks that, because it is
+            // the newest gRPC class that the resolver needs.
             StatusOr.fromValue(List.of());
             return new LockServiceNameResolverProvider(registry);
         });

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Acquires locks for one session (Burrows, section 2.4). A lock belongs to the session, not to a thread: any thread that has the
  * {@link HeldLock} may release it. A session can hold any number of locks.
  *
- * <p>A second request for a name in the same session waits until the first hold ends, unless both are shared. Futures complete as
- * {@link io.lockservice.client.LockServiceClient} describes, and fail with a {@link LockServiceException}.
+ * <p>If a session requests a lock that it already holds, the request waits until that hold ends, unless both use shared mode.
+ *
+ * <p>Futures complete as {@link io.lockservice.client.LockServiceClient} describes, and fail with a {@link LockServiceException}.
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class DistributedLock {
@@ -112,18 +113,18 @@ public final class DistributedLock {
     }
 
     /**
-     * Acquires all of these locks or none. The call waits for one lock after the other, in the order of their names, and holds the earlier
-     * ones meanwhile. The wait time in {@code options} is for all locks together.
+     * Acquires all of these locks or none. The call acquires them one by one in name order, and keeps those it has while it waits for the
+     * next. The wait time in {@code options} covers the whole call.
      *
-     * <p>Because of that order, two such calls never cause a deadlock, unless {@link LockOptions#withActor} gives concurrent calls the same
-     * actor, which makes deadlock detection treat them as one task.
+     * <p>The fixed order keeps two such calls from deadlocking each other. However, if you give concurrent calls the same task name with
+     * {@link LockOptions#withActor}, deadlock detection treats them as one task and may report a deadlock.
      *
      * @return the locks once all are held. Fails as {@link LockRequest#held()} does, and with {@code lock-lost} if an earlier lock is lost
      *     during the wait. After a failure or a cancellation, the client releases the locks acquired so far
      */
     public Pending<HeldLocks> acquireAllAsync(Collection<String> names, LockOptions options) {
         try {
-            return new MultiLockRequest(this, absolute(names), options).begin();
+            return new MultiLockRequest(this, sortedAbsoluteNames(names), options).begin();
         } catch (LockServiceException e) {
             return Pending.failed(e);
         }
@@ -148,7 +149,7 @@ public final class DistributedLock {
     public Pending<HeldLocks> tryAcquireAllAsync(Collection<String> names) {
         Map<String, Step<HeldLock>> steps = new TreeMap<>();
         try {
-            absolute(names).forEach(name -> steps.put(name, LockSteps.acquire(name)));
+            sortedAbsoluteNames(names).forEach(name -> steps.put(name, LockSteps.acquire(name)));
         } catch (LockServiceException e) {
             return Pending.failed(e);
         }
@@ -189,8 +190,10 @@ public final class DistributedLock {
     }
 
     /**
-     * Releases the lock {@code name} in the cell, with retries. With a {@code sequencer}, only that grant is released, and never a newer
-     * one. Without a sequencer, the session's queue entry is removed, or its lock is released if it was granted in the meantime.
+     * Releases the lock {@code name} in the cell, with retries.
+     *
+     * @param sequencer identifies the grant to release, so that a newer grant is never affected. Pass null to withdraw a waiting request:
+     *     the cell then removes the session from the queue, or releases the lock if it has been granted in the meantime
      */
     GivingBack releaseInCell(String name, @Nullable String sequencer) {
         return session.client()
@@ -207,7 +210,7 @@ public final class DistributedLock {
         return LockApi.getLock(name).operation().path();
     }
 
-    private SortedSet<String> absolute(Collection<String> names) {
+    private SortedSet<String> sortedAbsoluteNames(Collection<String> names) {
         return new TreeSet<>(names.stream().map(this::absolute).toList());
     }
 
