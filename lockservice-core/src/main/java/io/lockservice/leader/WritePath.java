@@ -102,9 +102,12 @@ final class WritePath {
     /**
      * Whether this is a new write that the state machine would refuse for lack of permission.
      *
-     * <p>Normally the permission is checked only by the state machine, after replication. The leader checks it up front in two cases. The
-     * first is when any client uses caching, so that an unauthorized write cannot invalidate caches. The second is when admission control
-     * refuses the write, so that an unauthorized caller cannot learn from the refusal how full a directory is.
+     * <p>Normally only the state machine checks permissions, after replication. The leader checks them up front in two cases:
+     *
+     * <ul>
+     *   <li>Some client uses caching. An unauthorized write must not invalidate caches.
+     *   <li>Admission control refuses the write. An unauthorized caller must not learn from that refusal how full a directory is.
+     * </ul>
      */
     private boolean isUnauthorized(PendingCall write) {
         return state.refusalOfCaller(write.call()) != null
@@ -113,8 +116,10 @@ final class WritePath {
     }
 
     /**
-     * Refuses a write whose caller lacks the permission. This reads the replicated state, so call it only once the leadership is confirmed.
-     * If the caller has gained the permission meanwhile, there is no answer, and the caller's replica retries.
+     * Checks the caller's permission again, and refuses the write if the permission is still missing. If it has been granted since the
+     * first check, the write is left unanswered, and the sending replica retries it.
+     *
+     * <p>This method reads the replicated state, so call it only after the leadership has been confirmed.
      */
     private void refuseUnauthorized(PendingCall write) {
         if (!pendingCalls.contains(write.key())) {
@@ -123,20 +128,21 @@ final class WritePath {
     }
 
     /**
-     * Whether the incarnation (the number of the sending replica's process) in {@code requestId} is outdated. Once the cell has executed a
-     * call from a higher incarnation of a replica, it no longer executes calls from lower ones.
+     * Whether {@code requestId} has an outdated incarnation. An incarnation is a number that identifies one run of a replica. Once the cell
+     * has executed a call from a replica, it no longer executes calls from lower incarnations of that replica.
      */
     private boolean hasOutdatedIncarnation(RequestId requestId) {
         return state.incarnationOf(requestId.replicaId()) > requestId.incarnation();
     }
 
     /**
-     * Drops the waiting calls of a replica's previous process if the new process has a lower incarnation (the number that identifies one
-     * run of a replica). To deduplicate retries, the cell stores the outcomes of calls, but only for each replica's highest incarnation. An
-     * old call has the higher incarnation here, so executing it would discard the outcomes stored for the new process.
+     * Drops the waiting calls of a replica's previous process if the replica has restarted with a lower incarnation.
      *
-     * <p>The incarnation normally increases with each restart. It can decrease if the replica gets a new data directory while its clock is
-     * behind.
+     * <p>An incarnation is a number that identifies one run of a replica. It normally increases with each restart, but can decrease if the
+     * replica gets a new data directory while its clock is behind.
+     *
+     * <p>To deduplicate retries, the cell stores the outcomes of calls, but only for each replica's highest incarnation. After a decrease,
+     * the previous process has the highest one, so executing any of its calls would discard the outcomes stored for the new process.
      */
     private void dropCallsOfPreviousProcess(RequestId requestId) {
         Long last = lastIncarnationByReplica.put(requestId.replicaId(), requestId.incarnation());
@@ -150,10 +156,11 @@ final class WritePath {
     }
 
     /**
-     * Refuses the write if {@code problem} is not null, and remembers the refusal so that no retry is executed either.
+     * Refuses the write with {@code problem}, and remembers the refusal so that retries are refused too. Does nothing if {@code problem} is
+     * null.
      *
-     * <p>A duplicate of a write that was already executed is left unanswered, because a refusal would wrongly tell the client that the
-     * write had failed. The sending replica then retries, and gets the stored outcome once the leader has capacity.
+     * <p>Also does nothing if the write is a duplicate of one that was already executed, because a refusal would wrongly tell the client
+     * that the write had failed. Having no answer, the sending replica retries, and gets the stored outcome once the leader has capacity.
      */
     private void refuseIfProblem(PendingCall write, @Nullable Problem problem) {
         if (problem != null && !state.isRepeat(write.requestId(), write.call())) {
@@ -163,8 +170,8 @@ final class WritePath {
     }
 
     /**
-     * Called after the state machine has applied a write that was proposed in this term. Returns the pending call to answer with
-     * {@code reply}, or null if no call is to be answered now.
+     * Stops tracking a write that was proposed in this term, now that the state machine has applied it. Returns the pending call to answer
+     * with {@code reply}, or null if there is none to answer now.
      *
      * @param reply null if the write has no result yet: it either started a large change that is applied in chunks, or must wait for one
      */
@@ -180,8 +187,8 @@ final class WritePath {
         }
         write = write == null ? chunkScheduler.remove(key) : write;
         if (write != null && wasSkippedAsPossibleDuplicate(write, reply) && host.renumber(write.requestId())) {
-            // The sending replica has just been asked to resend the call under a new request id. Record a refusal for
-            // the current id, because the replica will retry with that id if the message is lost.
+            // renumber() has asked the sending replica to resend the call under a new request id. If that message is
+            // lost, the replica will retry with the old id, so record a refusal for the old id.
             refusals.put(key, OLD_REQUEST_ID_REFUSAL);
             return null;
         }
@@ -189,9 +196,13 @@ final class WritePath {
     }
 
     /**
-     * Whether the state machine skipped a new write because it could not tell whether the write was a duplicate. This happens if too many
-     * later calls reached the log ahead of the write, or if a call with a higher incarnation (the number that identifies one run of the
-     * sending replica) did.
+     * Whether the state machine skipped a new write because it could not rule out that the write was a duplicate. This happens if the write
+     * was overtaken on its way to the log by either of these:
+     *
+     * <ul>
+     *   <li>too many later calls;
+     *   <li>a call with a higher incarnation (the number that identifies one run of the sending replica).
+     * </ul>
      */
     private static boolean wasSkippedAsPossibleDuplicate(PendingCall write, Reply reply) {
         return write.isNew()

@@ -15,10 +15,15 @@ import java.util.List;
 /**
  * The acceptor: remembers the largest proposal number it has seen, rejects lower ones, and reports what it accepted.
  *
- * <p>It also grants the leader's lease ("Paxos Made Live", section 5.2). After acknowledging a leader's proposal number, the acceptor makes
- * no promise to any other replica until the lease has expired by the acceptor's clock. Lease lengths vary (see {@link LeaseLength}), so
- * each acknowledgement states the length granted. After a restart the acceptor does not know when it last granted a lease, so it assumes
- * that a lease of the maximum length has just begun.
+ * <p>It also grants the leader's lease ("Paxos Made Live", section 5.2):
+ *
+ * <ul>
+ *   <li>Acknowledging a leader's proposal number grants that leader a lease. Until the lease expires by the local clock, the acceptor makes
+ *       no promise to any other replica.
+ *   <li>Each acknowledgement states the length of the lease, because lengths vary (see {@link LeaseLength}).
+ *   <li>After a restart, the acceptor does not know when it last granted a lease, so it assumes that a lease of the maximum length has just
+ *       begun.
+ * </ul>
  */
 final class Acceptor {
     /**
@@ -43,8 +48,8 @@ final class Acceptor {
     private ProposalNumber promised = ProposalNumber.NONE;
 
     /**
-     * The highest promise that was handed to the journal. It can be lower than {@link #promised} after a restart, because recovery also
-     * counts the proposal numbers of entries that were learned from peers.
+     * The highest promise that was handed to the journal. After a restart, {@link #promised} can be higher: recovery raises that field to
+     * the highest proposal number of any journaled entry, including entries that were learned from peers without a promise.
      */
     private ProposalNumber journaledPromise = ProposalNumber.NONE;
 
@@ -96,8 +101,9 @@ final class Acceptor {
      */
     void finishRecovery(long earlierLeaseMs, long nowNanos) {
         if (promised.isAbove(journaledPromise)) {
-            // The lease holder is unknown: it may be the proposer of either journaledPromise or promised. Up to version
-            // 8, an acceptor could grant a lease for a higher proposal number without journaling a promise.
+            // The journal has an entry with a higher proposal number than its last promise. The proposer of either one
+            // may hold the lease, because up to version 8, an acceptor could grant a lease without journaling a
+            // promise.
             grantLeaseTo(UNKNOWN_HOLDER, earlierLeaseMs, nowNanos);
         } else if (!journaledPromise.equals(ProposalNumber.NONE)) {
             grantLeaseTo(journaledPromise.replicaId(), earlierLeaseMs, nowNanos);
@@ -238,11 +244,14 @@ final class Acceptor {
     }
 
     /**
-     * Accepts the sender as the leader and grants it the lease, unless this acceptor has promised a higher proposal number. Returns whether
-     * the sender was accepted.
+     * Accepts the sender as the leader, grants it the lease, and returns true. Returns false instead in either of these cases:
      *
-     * <p>If another peer still holds this acceptor's lease, the sender may be an outdated leader. In that case, the sender is accepted only
-     * if it {@linkplain PaxosMessage.Heartbeat#knowsAllBefore knows all slots that were chosen before its term}.
+     * <ul>
+     *   <li>This acceptor has promised a higher proposal number.
+     *   <li>Another peer still holds this acceptor's lease, and the sender does not yet
+     *       {@linkplain PaxosMessage.Heartbeat#knowsAllBefore know all slots that were chosen before its term}. Such a sender may be an
+     *       outdated leader.
+     * </ul>
      */
     private boolean adoptLeader(int from, ProposalNumber number, boolean knowsAllBefore, long nowNanos) {
         if (promised.isAbove(number)) {

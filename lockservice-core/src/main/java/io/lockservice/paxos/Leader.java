@@ -58,8 +58,8 @@ final class Leader {
     private static final long MAX_RECONFIGURE_WAIT_NANOS = 1_000_000_000;
 
     /**
-     * Before a configuration change, the leader pauses new commands to let a majority of the new voters catch up, but only if that majority
-     * is at most this many slots behind. Voters that lag further would not catch up within {@link #MAX_RECONFIGURE_WAIT_NANOS}.
+     * The largest lag, in slots, for which the leader pauses new commands before a configuration change. The pause lets a majority of the
+     * new voters catch up. If they lag further, pausing is pointless: they would not catch up within {@link #MAX_RECONFIGURE_WAIT_NANOS}.
      */
     static final long MAX_RECONFIGURE_LAG_SLOTS = 1_000;
 
@@ -119,11 +119,15 @@ final class Leader {
     }
 
     /**
-     * Called when the configuration chosen in {@code slot} takes effect. Returns whether this replica may continue to lead.
+     * Switches this leader to the configuration chosen in {@code slot}. Returns false if this replica must stop leading instead.
      *
-     * <p>To continue, the replica must still be a voter, and its phase 1 must still be valid. Phase 1 remains valid if the acceptors that
-     * promised form a majority of the new configuration. Phase 1 also remains valid if this leader proposed the change, because then no
-     * other replica can have proposed anything under the new configuration.
+     * <p>To keep leading, the replica must still be a voter, and its phase 1 must still be valid. Phase 1 is valid in either of these
+     * cases:
+     *
+     * <ul>
+     *   <li>The acceptors that promised form a majority of the new configuration.
+     *   <li>This leader originated the change, so no other replica can have proposed anything under the new configuration.
+     * </ul>
      */
     boolean reconfigured(long slot, long nowNanos) {
         boolean isOwn = proposing && slot > proposer.lastSlot();
@@ -147,12 +151,14 @@ final class Leader {
     }
 
     /**
-     * Proposes the configuration {@code next}, which may differ from the current one by at most one voter. Returns false if another change
-     * is pending. The change is abandoned unless a majority of {@code next} responds after this call. Earlier responses do not count,
-     * because a replica may have died since.
+     * Starts a change to the configuration {@code next}, which may differ from the current one by at most one voter. Returns false if
+     * another change is pending.
      *
-     * @param anyway whether to rely on the followers' last reports instead of waiting for new responses. If a majority of {@code next} is
-     *     not actually running, the cell becomes unavailable until a majority is up
+     * <p>Before proposing the change, the leader checks that a majority of {@code next} is alive, and abandons the change if not. Only
+     * responses after this call count, because a replica that responded earlier may have died since.
+     *
+     * @param anyway whether to skip that check and rely on the followers' last reports. This is risky: after the change, the cell is
+     *     unavailable until a majority of {@code next} is running
      */
     boolean reconfigure(Configuration next, boolean anyway, long nowNanos) {
         if (isReconfiguring()) {
@@ -210,7 +216,10 @@ final class Leader {
         return queue.offer(command, isUrgent, work);
     }
 
-    /** Called when this replica has learned all slots up to {@code slot}. Starts to propose if nothing is missing. */
+    /**
+     * Records that this replica has learned all slots up to {@code slot}. Starts proposing once it has learned every slot that phase 1
+     * reported as chosen.
+     */
     void caughtUpTo(long slot, long nowNanos) {
         if (proposing) {
             return;
@@ -255,7 +264,8 @@ final class Leader {
      * Tells the followers about newly chosen slots, unless an upcoming proposal will carry that information. Without this announcement, a
      * watch or a read at a follower would see a write only after the next heartbeat.
      *
-     * <p>The message asks for no answer, because the followers renewed the lease a moment ago by accepting the value.
+     * <p>The announcement is a heartbeat that asks for no answer. The lease needs no renewal yet, because the followers' votes for these
+     * slots have just renewed it.
      */
     private void announceChosenSlots(long nowNanos) {
         boolean hasUnannouncedSlots =
@@ -440,9 +450,10 @@ final class Leader {
     }
 
     /**
-     * Whether a responsive follower's vote for the slot is overdue, so that the value must be resent. A value that is probably still in
-     * flight is not late: on a slow network a full pipeline takes longer than the retransmission time, and resending would slow the network
-     * further.
+     * Whether a responsive follower's vote for the slot is overdue, so that the value must be resent.
+     *
+     * <p>A vote is not overdue while the value is probably still in transit. On a slow network, sending a full pipeline takes longer than
+     * the retransmission timeout, and resending would only add to the congestion.
      */
     private boolean isVoteOverdue(OpenSlot slot, int follower, long nowNanos) {
         long retransmitNanos =
@@ -500,12 +511,13 @@ final class Leader {
     }
 
     /**
-     * Whether this new leader still cannot propose, because it has tried for longer than a lease to learn a slot that an acceptor reported
-     * as chosen.
+     * Whether this new leader should resign because catching up takes too long. A leader cannot propose until it has learned every slot
+     * that an acceptor reported as chosen, and counts as stuck after trying for longer than a lease period. There are two possible causes:
      *
-     * <p>The leader should then resign. There are two possible causes. Either the acceptor has restarted and forgotten that the slot is
-     * chosen, and only a new phase 1 can recover the value. Or the link from the acceptor is slow, and waiting for all the missing entries
-     * would keep the cell unavailable.
+     * <ul>
+     *   <li>The acceptor has restarted and forgotten that a slot is chosen. Only a new phase 1 can recover the value.
+     *   <li>The link from the acceptor is slow. Waiting for all the missing entries would keep the cell unavailable.
+     * </ul>
      */
     boolean isStuckCatchingUp(long nowNanos) {
         return !proposing

@@ -1,9 +1,15 @@
 /**
- * Lets a lagging replica fetch a checkpoint from a peer, in chunks. The replica must do so if its peers no longer have the log entries that
- * it lacks. It may also do so if loading a checkpoint is less work than applying those entries.
+ * Lets a lagging replica fetch a checkpoint from a peer, in chunks. A follower is preferred as the sender.
  *
- * <p>A follower is preferred as the sender. A transfer that would only save work is skipped if no other follower is up, if the sender or
- * the receiver is low on disk space, or if one of them runs version 7. The replica then catches up from the log.
+ * <p>A transfer is required if the peers no longer have the log entries that the replica lacks. It is optional if they still have those
+ * entries, but loading a checkpoint is less work than applying them. The replica skips an optional transfer, and catches up from the log,
+ * in any of these cases:
+ *
+ * <ul>
+ *   <li>No other follower is up.
+ *   <li>The sender or the receiver is low on disk space.
+ *   <li>The sender or the receiver runs version 7.
+ * </ul>
  *
  * <p>This package treats a checkpoint as bytes with a name. The package {@code checkpoint} defines its content.
  */

@@ -14,13 +14,19 @@
  *       events are queued, a chunk delivers events and does nothing else.
  * </ul>
  *
- * <p>Clients may not cache any read while chunks still have nodes to change. If a write that is already in the log conflicts with
- * unfinished chunks, it is applied as a no-op and the leader proposes it again. A call that is not held back gets the same reply whether it
- * runs before or after the remaining chunks, which {@code RandomConflictsTest} checks. There is one exception: a node that is being deleted
- * stays in its parent's child count until the last chunk.
+ * <p>While chunks remain to be applied, these rules hold for other calls:
  *
- * <p>{@code StepBudget}, {@code CommandQueue}, {@code Learner} and {@code Reads} limit other kinds of work locally, without consensus.
- * {@code ShortStepsTest} and {@code ManyClientsTest} measure the work of a step. The following work is not split into chunks:
+ * <ul>
+ *   <li>Clients may not cache any read as long as the chunks still have nodes to change.
+ *   <li>A conflicting write that is already in the log is applied as a no-op, and the leader proposes it again.
+ *   <li>A call that is not held back gets the same reply as it would after the last chunk; {@code RandomConflictsTest} checks this. The one
+ *       exception is a directory's child count, which includes a child that is being deleted until the last chunk is applied.
+ * </ul>
+ *
+ * <p>Chunks are not the only way to keep steps short: {@code StepBudget}, {@code CommandQueue}, {@code Learner} and {@code Reads} limit
+ * other kinds of work locally, without consensus. {@code ShortStepsTest} and {@code ManyClientsTest} measure the work per step.
+ *
+ * <p>The following work is not split into chunks:
  *
  * <ul>
  *   <li>Commands that must be atomic, which take a few microseconds per holder and waiter: a transaction that deletes a contended lock, the

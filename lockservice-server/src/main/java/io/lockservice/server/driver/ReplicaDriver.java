@@ -60,13 +60,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop owns all of this. {@link ReplicaCalls} says what other threads may call.
  */
 public final class ReplicaDriver implements ReplicaCalls {
-    /** How late a step of the replica must be for the driver to assume a process stall, during which clients may have given up. */
+    /** If a step of the replica is at least this late, the driver assumes that the process stalled and that clients may have given up. */
     private static final long STALL_THRESHOLD_NANOS = 250_000_000;
 
     /**
-     * The minimum time by which the next step is delayed after a stall of the process. Meanwhile the event loop reads the sockets and
-     * detects which clients have disconnected, so that their requests are not executed. The delay is a tenth of the stall, up to
-     * {@link #MAX_STEP_DELAY_AFTER_STALL_MS}.
+     * The minimum delay of the first step after a process stall. The delay is a tenth of the stall, clamped between this value and
+     * {@link #MAX_STEP_DELAY_AFTER_STALL_MS}. It gives the event loop time to read the sockets and detect disconnected clients, so that
+     * their requests are not executed.
      */
     private static final long MIN_STEP_DELAY_AFTER_STALL_MS = 20;
 
@@ -75,7 +75,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** The replica warns if the time in the replicated state is at least this far ahead of the local wall clock. */
     private static final long CLOCK_SKEW_WARNING_MS = 60_000;
 
-    /** If a command cannot be applied, the replica stops. This is how long it then waits for its last journal records to become durable. */
+    /** How long to wait for the last journal records to become durable when the replica stops because it cannot apply a command. */
     private static final long FINAL_SYNC_TIMEOUT_MS = 10_000;
 
     private static final long MIB = 1 << 20;
@@ -238,7 +238,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         }
     }
 
-    /** Called on the event loop when all journal records up to {@code sequence} are durable. */
+    /** Tells the replica that all journal records up to {@code sequence} are durable. Call on the event loop. */
     public void durable(long sequence) {
         addInput(new Input.Durable(sequence));
         if (sequence >= finalJournalSequence) {
@@ -246,7 +246,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         }
     }
 
-    /** Called on the event loop when the amount of free disk space has changed. */
+    /** Tells the replica that the amount of free disk space has changed. Call on the event loop. */
     public void onDiskSpaceChanged(DiskSpace room) {
         addInput(new Input.DiskRoomChanged(room));
     }
@@ -386,9 +386,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /**
-     * Handles the replica's request to write a checkpoint. If this replica's data has diverged from the majority's, the request is reported
-     * as refused, so that the replica keeps its log: no replica may start from diverged data. In that case, a checkpoint file is written
-     * only if a backup is waiting for one.
+     * Writes the checkpoint that the replica has requested.
+     *
+     * <p>A replica whose state has diverged from the majority's is a special case. No replica may start from that state, and recomputing
+     * the state requires the log. So the driver reports the checkpoint as refused, which makes the replica keep its log. If a backup is
+     * waiting for the checkpoint, the file is written nevertheless.
      */
     private void takeCheckpoint(Checkpoint checkpoint, KeptCheckpoints kept) {
         if (!divergenceHandler.keepsLog()) {

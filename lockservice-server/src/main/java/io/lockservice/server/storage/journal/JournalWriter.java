@@ -24,12 +24,17 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends records to the journal on its own thread. All records that are submitted while one batch is synced form the
- * next batch (group commit). Reads use a second thread, so that a lagging peer does not delay appends.
+ * Appends records to the journal on a dedicated thread. Records that are submitted while one batch is being synced form the next batch
+ * (group commit). The journal must already have been replayed, and only this writer may use it.
  *
- * <p>Threading: {@link #submit} and {@link #read} never block, and any thread may call them. Records are appended in
- * the order of the calls, so usually only one thread submits. The executor passed to the constructor runs all
- * callbacks. The journal must have been replayed, and nothing else may use it.
+ * <p>Threading:
+ *
+ * <ul>
+ *   <li>{@link #submit} and {@link #read} never block, and any thread may call them.
+ *   <li>Records are appended in call order, so usually only one thread submits.
+ *   <li>Reads run on a second thread, so that serving a lagging peer does not delay appends.
+ *   <li>All callbacks run on the executor that was passed to the constructor.
+ * </ul>
  *
  * <p>Bounds: reads are rejected if too many are waiting. Submissions have no limit here, so callers must limit them,
  * see {@link JournalCounters#queuedBytes()}.
@@ -139,11 +144,15 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     }
 
     /**
-     * Calls {@link Journal#read} and passes the entries to {@code answer}. If too many reads are waiting, there is no answer, and the
-     * lagging peer asks again.
+     * Reads entries for a lagging peer with {@link Journal#read}, and passes them to {@code answer}.
      *
-     * <p>If the entries cannot be read from disk, the answer is empty, as if the log had been compacted. The peer then gets a checkpoint or
-     * asks another replica. This replica keeps running, because it has all it needs in memory. The damage is detected on the next start.
+     * <ul>
+     *   <li>If too many reads are waiting, {@code answer} is never called, and the peer asks again.
+     *   <li>If the entries cannot be read from disk, {@code answer} gets an empty list, as if the log had been compacted. The peer then
+     *       fetches a checkpoint or asks another replica.
+     * </ul>
+     *
+     * <p>Unreadable entries do not stop this replica, which has all it needs in memory. The next start detects the damage.
      */
     @Override
     public void read(long fromSlot, int maxBytes, Consumer<List<LogEntry>> answer) {
@@ -164,9 +173,11 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     }
 
     /**
-     * Appends what was submitted before, runs its callbacks, and closes the journal. An append that waits for disk space is abandoned,
-     * which is safe because nothing in it was acknowledged. Blocks until the writer's threads have ended. Do not call this on the callback
-     * thread if the callback executor is synchronous: the writer and that thread could wait for each other.
+     * Appends the records submitted so far, runs their callbacks, and closes the journal. An append that is waiting for disk space is
+     * abandoned, which is safe because none of its records has been acknowledged.
+     *
+     * <p>This method blocks until the writer's threads have ended. If the callback executor is synchronous, do not call this method on the
+     * callback thread, which could deadlock with the writer.
      */
     @Override
     public void close() {

@@ -23,9 +23,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@code /v1/locks}: acquires, releases and shows locks. {@code hasTeamRights} says whether the cell allows non-operators to be
- * granted permission to force-release a lock. If true, the state machine checks the caller's permission. If false, this handler requires an
- * operator.
+ * Handles {@code /v1/locks}: acquires, releases and shows locks.
+ *
+ * <p>Who may force-release a lock depends on {@code hasTeamRights}:
+ *
+ * <ul>
+ *   <li>If it is false, only operators may. This handler checks that the caller is one.
+ *   <li>If it is true, other callers can be granted the permission too. The state machine checks it.
+ * </ul>
  */
 public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaView replica) {
     /**
@@ -119,8 +124,9 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     }
 
     /**
-     * Sends a reply that shows locks, with the origin (host and address) of each session. The leader's answer lacks the origins, so this
-     * replica looks them up. If it lags and does not know one of the sessions yet, it first waits up to {@link #CATCH_UP_TIMEOUT_MS}.
+     * Sends a reply that shows locks, with the origin (host and address) of each session. The leader's answer lacks the origins, so they
+     * are looked up locally. If a session is still unknown here, the reply waits up to {@link #CATCH_UP_TIMEOUT_MS} for this replica to
+     * catch up.
      */
     private void sendWithOrigins(
             Exchange exchange, Answer answer, List<Reply.LockState> locks, JsonText.Writing fields) {
@@ -154,8 +160,8 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     }
 
     /**
-     * Replies with a page of locks. If a page is empty and more follow, this replica reads the next page itself, because the cursor of an
-     * empty page could reveal the name of a lock that the caller has no permission to read.
+     * Replies with a page of locks, skipping any empty page that is not the last. A page's cursor contains a lock name, so sending an empty
+     * page could reveal the name of a lock that the caller may not read.
      */
     private void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
         exchange.read(request, maxStaleMs, Reply.LockPage.class, (answer, page) -> {
