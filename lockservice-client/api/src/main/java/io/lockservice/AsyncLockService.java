@@ -8,12 +8,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of {@link LockService} with futures. They never block, so an event loop may make them.
+ * The methods of {@link LockService} in a form that returns futures. They never block, so you can call them on an event loop.
  *
- * <p>A future completes on a daemon thread of the client, where its stages may block. If you complete the future yourself, with
- * {@code cancel} or {@code orTimeout} for example, the call is cancelled. If a result such as a {@link Hold} still arrives, the client
- * closes it. Cancelling a derived stage does not cancel the call, and neither does a {@code get} that times out. To limit the wait for a
- * lock, pass a duration to {@code requestLock}. All failures, including invalid arguments, are reported through the future.
+ * <p>Futures complete on one of the client's daemon threads, where dependent stages may block. All failures, including invalid arguments,
+ * are reported through the future.
+ *
+ * <p>To cancel a call, complete its future yourself, for example with {@code cancel} or {@code orTimeout}. If a result such as a
+ * {@link Hold} arrives afterwards, the client closes it.
+ *
+ * <p>Cancelling a dependent stage does not cancel the call, and neither does a {@code get} that times out. To limit the wait for a lock,
+ * pass a duration to {@code requestLock}.
  *
  * <p>The calls that wait for a lock are named differently from their blocking forms, so that code which ignores the future is not mistaken
  * for code that waits.

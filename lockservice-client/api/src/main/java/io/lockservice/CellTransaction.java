@@ -35,8 +35,10 @@ public interface CellTransaction {
     CellTransaction delete(String name);
 
     /**
-     * Executes the transaction. After an {@link UnknownOutcomeException}, call this again within 9 minutes: the cell returns the first
-     * result, or executes the transaction if it never arrived.
+     * Executes the transaction.
+     *
+     * <p>If this method throws {@link UnknownOutcomeException}, call it again within 9 minutes. If the cell has already executed the
+     * transaction, it returns the original result; otherwise it executes the transaction now.
      *
      * @return the files that the steps have read or written, by the names that you gave
      * @throws VersionMismatchException if a condition on a file does not hold

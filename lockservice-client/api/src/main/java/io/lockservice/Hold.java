@@ -5,14 +5,17 @@ import java.time.Duration;
 /**
  * An acquired lock, from its grant to its release. It belongs to no thread. Thread-safe.
  *
- * <p>The lock is lost if the client cannot renew its lease in time, or if an operator releases it. If renewal fails, the client reports the
- * loss before another program can get the lock. If an operator releases the lock, another program may get it before this client finds out.
- * A lock that is lost stays lost.
+ * <p>The lock can be lost in two ways, and a loss is permanent:
+ *
+ * <ul>
+ *   <li>The client cannot renew its lease in time. It reports the loss before another program can get the lock.
+ *   <li>An operator releases the lock. Another program may get the lock before this client finds out.
+ * </ul>
  *
  * <p>Close the hold even if the lock was lost. Otherwise the next holder may have to wait up to a second longer, plus any lock-delay.
  *
- * <p>The process may be paused between {@link #isHeld} and a write, and lose the lock meanwhile. So send the {@link #token} with each
- * write.
+ * <p>Send the {@link #token} with each write, so that the protected resource can reject writes from a former holder. Checking
+ * {@link #isHeld} is not enough, because the process may pause between the check and the write, and lose the lock meanwhile.
  */
 public interface Hold extends AutoCloseable {
     /** Returns the name of the lock, as it was requested. */
@@ -31,8 +34,8 @@ public interface Hold extends AutoCloseable {
     String sequencer();
 
     /**
-     * Whether the lock is held now. The method checks the lease against the local clock and sends no request, so it is also right just
-     * after a pause of the process. Once false, it stays false.
+     * Whether the lock is held now. The method checks the lease against the local clock and sends no request, so it notices at once if the
+     * lease ran out while the process was paused. Once the result is false, it stays false.
      */
     boolean isHeld();
 
@@ -43,8 +46,10 @@ public interface Hold extends AutoCloseable {
      * Sleeps until the lock is lost or closed, or until the timeout elapses. Use it instead of {@code Thread.sleep} while you hold the
      * lock.
      *
-     * @return true if the lock is lost or closed, and false after the timeout. Inside {@link LeaderWork#lead}, a loss also interrupts the
-     *     thread, but this call then returns true instead of throwing
+     * <p>Inside {@link LeaderWork#lead}, losing the lock also interrupts the thread. This method then clears the interrupt and returns true
+     * instead of throwing.
+     *
+     * @return true if the lock is lost or closed; false if the timeout elapsed first
      */
     boolean waitLost(Duration timeout) throws InterruptedException;
 

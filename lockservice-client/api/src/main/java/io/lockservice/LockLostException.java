@@ -3,8 +3,14 @@ package io.lockservice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock is not held any more. The code is {@code lock-lost} from {@link Hold#close}, and {@code sequencer-invalid} if the cell has refused
- * a fenced write. Not to be confused with {@code LostLockException} of the full client.
+ * A lock is no longer held. The error code is:
+ *
+ * <ul>
+ *   <li>{@code lock-lost} if {@link Hold#close} threw this exception;
+ *   <li>{@code sequencer-invalid} if the cell refused a fenced write.
+ * </ul>
+ *
+ * <p>Not to be confused with {@code LostLockException}, which belongs to the lower-level {@code LockServiceClient} API.
  */
 public final class LockLostException extends CellException {
     private static final long serialVersionUID = 1L;

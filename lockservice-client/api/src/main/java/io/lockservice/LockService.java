@@ -20,11 +20,11 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>Each method that declares {@link InterruptedException} blocks, and an interrupt cancels it. The cell may still execute a write that
- * was sent. On an event loop, use {@link #async()} instead.
+ * <p>Each method that declares {@link InterruptedException} blocks, and an interrupt cancels the call. The cell may still execute a write
+ * that was already sent. On an event loop, use {@link #async()} instead.
  *
- * <p>A call tries all replicas until its timeout, and the cell executes a write only once. A call that fails throws a
- * {@link CellException}, or an {@link IllegalArgumentException} if an argument is invalid.
+ * <p>The client retries a call across all replicas until the call times out. The cell detects retries, so it never executes a write twice.
+ * A call that fails throws a {@link CellException}, or an {@link IllegalArgumentException} if an argument is invalid.
  *
  * <p>Listeners and the work of leaders run on daemon threads of this object, where they may block.
  *
@@ -51,9 +51,11 @@ public interface LockService extends AutoCloseable {
      * <p>Programs get the lock in the order of their arrival. The threads of one program queue among themselves, and enter the cell's queue
      * one at a time. Once this client has reached the cell, the call keeps waiting through outages.
      *
-     * @param name the name of a node, such as {@code /ls/local/app/nightly}. It need not exist
-     * @throws CellException {@code deadlock} if this thread has taken the same lock, in any mode, and the hold is still open. Locks are not
-     *     reentrant. To wait for another thread to close that hold, use {@link #tryLock} or {@link #async()}, which skip this check
+     * <p>Locks are not reentrant: this call fails if the calling thread has already taken the same lock, in any mode, and still holds it.
+     * If you expect another thread to close that hold, wait with {@link #tryLock} or {@link #async()}, which skip this check.
+     *
+     * @param name the name of a node, such as {@code /ls/local/app/nightly}. The node need not exist
+     * @throws CellException with the code {@code deadlock} if this thread already holds the lock
      */
     Hold lock(String name, LockOption... options) throws InterruptedException;
 
@@ -66,14 +68,24 @@ public interface LockService extends AutoCloseable {
     Hold tryLock(String name, Duration wait, LockOption... options) throws InterruptedException;
 
     /**
-     * Runs {@code work} each time this program wins the election. The leadership ends when the work returns, so work that delegates to
-     * other threads must block in {@link Hold#waitLost()} after starting them. This call blocks for as long as the program is a candidate.
+     * Makes this program a candidate in an election, and runs {@code work} each time it wins. This call blocks until the candidacy ends.
      *
-     * <p>If the leadership is lost, the client interrupts the work, and logs any later exception from the work instead of rethrowing it.
-     * Once the work has ended, the program is a candidate again. The candidacy ends if the work returns or throws while it still leads.
+     * <p>The program stops leading when the work returns. So if the work starts other threads to do its job, it must then block in
+     * {@link Hold#waitLost()}.
      *
-     * <p>Interrupting this call also ends the candidacy, as does {@link #close}, which makes this call return. In both cases the client
-     * interrupts the work. The next candidate takes over as soon as the work has ended or, if the work hangs, after the rest of the lease.
+     * <p>If the leadership is lost, the client interrupts the work. Once the work has ended, the program rejoins the election. An exception
+     * that the work throws after the loss is logged, not rethrown.
+     *
+     * <p>The candidacy ends when:
+     *
+     * <ul>
+     *   <li>the work returns or throws while the program is still the leader;
+     *   <li>the calling thread is interrupted; or
+     *   <li>the client is {@linkplain #close closed}, in which case this call returns normally.
+     * </ul>
+     *
+     * <p>In the last two cases, the client interrupts the work, and the next candidate takes over as soon as the work has ended. If the
+     * work hangs, the next candidate has to wait for the rest of the lease.
      *
      * <p>A candidate keeps trying while the cell is unreachable, even if this client has never reached it.
      *
@@ -106,15 +118,15 @@ public interface LockService extends AutoCloseable {
     }
 
     /**
-     * Returns the sorted names of a directory's children, without the directory's name. A missing directory has none. More than 1,000
-     * children are read in several pages, so the result may miss a change made during the call.
+     * Returns the sorted names of a directory's children, relative to the directory. The list is empty if the directory does not exist.
+     * More than 1,000 children are read in several pages, so the result may miss a change made during the call.
      */
     List<String> list(String directory) throws InterruptedException;
 
     /**
      * Deletes a file or an empty directory. If somebody holds the lock of that name, the lock is lost.
      *
-     * @return false if it did not exist
+     * @return false if the file or directory did not exist
      * @throws VersionMismatchException if a condition of the options does not hold
      */
     boolean delete(String name, WriteOption... options) throws InterruptedException;
@@ -133,16 +145,19 @@ public interface LockService extends AutoCloseable {
     Subscription watch(String name, Listener<Optional<CellFile>> listener) throws InterruptedException;
 
     /**
-     * Registers an instance of a service, and returns when others can find it. It stays registered until you close the result. If it is
-     * lost, in an outage for example, the client registers it again.
+     * Registers an instance of a service, and waits until other programs can find it. The instance stays registered until you close the
+     * returned {@link Registration}. If the cell drops the instance, during an outage for example, the client registers it again.
      *
-     * <p>To change an instance, register it again, and then close the old {@link Registration}. A new registration with the same id and
-     * principal replaces the old one at once, even if another program makes it.
+     * <p>A new registration immediately replaces an existing one with the same instance id and principal, even if they come from different
+     * programs. To update an instance:
      *
-     * <p>Always close the old registration. Otherwise the old instance is registered again when the new registration ends.
+     * <ol>
+     *   <li>Call this method with the new endpoint.
+     *   <li>Close the old registration. If you leave it open, the old endpoint comes back when the new registration ends.
+     * </ol>
      *
-     * <p>If this call fails, the client removes whatever the call has stored in the cell. If the call had already replaced an open
-     * registration, that one is restored within 10 s.
+     * <p>If this call fails, the client removes anything that the call stored in the cell. An open registration that the failed call
+     * replaced is restored within 10 s.
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
@@ -170,21 +185,22 @@ public interface LockService extends AutoCloseable {
     AsyncLockService async();
 
     /**
-     * Closes the client. It tells holders and leaders that their locks are lost, waits for them to stop, and then ends all locks,
-     * registrations and watches. Later calls fail with the code {@code closed}.
+     * Shuts the client down. The shutdown tells holders and leaders that their locks are lost, waits for them to stop, and then ends all
+     * locks, registrations and watches. Later calls fail with the code {@code closed}.
      *
-     * <p>The shutdown renews the lease while it waits for the program to close each {@link Hold}. It waits:
+     * <p>The client keeps renewing the lease while it waits for the program to close each {@link Hold}. The wait depends on who took the
+     * lock:
      *
      * <ul>
-     *   <li>not at all, if the calling thread took the hold;
-     *   <li>one second, if the hold came from {@link #async()} or its thread has ended;
-     *   <li>otherwise up to the client's timeout.
+     *   <li>the thread that calls this method: no wait;
+     *   <li>a thread that has since ended, or a caller of {@link #async()}: up to one second;
+     *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}.
      * </ul>
      *
-     * <p>If a wait times out, the client releases nothing and lets the lease expire.
+     * <p>If a hold is not closed in time, the client releases nothing and lets the lease expire.
      *
-     * <p>Whatever the timeout, this call blocks for at most 10 s. On an event loop, in a listener or in a leader's work, it starts the
-     * shutdown and returns at once.
+     * <p>This method blocks for at most 10 s, even if the shutdown takes longer. If called on an event loop, from a listener or from a
+     * leader's work, it starts the shutdown and returns at once.
      */
     @Override
     void close();
@@ -256,7 +272,7 @@ public interface LockService extends AutoCloseable {
 
         /**
          * How long the cell keeps the locks and registrations of a program that has stopped renewing them: 1 s to a day, default 12 s. A
-         * holder loses its lock if it cannot reach the cell for about half of that.
+         * holder loses its lock if it cannot reach the cell for about half the lease.
          */
         public Builder lease(Duration lease) {
             return set(Setting.LEASE, lease);
@@ -284,7 +300,7 @@ public interface LockService extends AutoCloseable {
         }
 
         /**
-         * Creates the client. It sends nothing before its first call, so this also works while the cell is down.
+         * Creates the client. Nothing is sent until you first use the client, so this method succeeds even while the cell is down.
          *
          * @throws IllegalArgumentException if a setting or an environment variable is invalid, or names a file that cannot be used
          */

@@ -28,18 +28,21 @@ public interface WriteOption {
     }
 
     /**
-     * Creates a file that the cell deletes when this client is closed, or its lease ends. The file must not exist yet, so leave this option
-     * out of later writes. If the lease expires, the client neither tells you that the file is gone nor recreates it. For an entry that is
-     * restored automatically, {@linkplain LockService#register register} a service instance instead. This option is not valid for
-     * {@link LockService#delete}.
+     * Creates a file that the cell deletes when this client is closed or its lease expires. The write fails if the file already exists, so
+     * omit this option when you update the file. The option is not valid for {@link LockService#delete}.
+     *
+     * <p>If the lease expires, the client neither tells you that the file is gone nor recreates it. For an entry that is restored
+     * automatically, {@linkplain LockService#register register} a service instance instead.
      */
     static WriteOption ephemeral() {
         return new Options.Ephemeral();
     }
 
     /**
-     * Repeats the call that threw {@code failure}, with the same client and the same other arguments. The cell returns the first result,
-     * or executes the call if it never arrived. This works for 9 minutes after the first attempt.
+     * Marks a call as a retry of the one that threw {@code failure}. If the cell executed the original call, it returns the original
+     * result; otherwise it executes the call now.
+     *
+     * <p>Retry within 9 minutes of the first attempt, on the same client, and leave all other arguments unchanged.
      */
     static WriteOption repeating(UnknownOutcomeException failure) {
         return new Options.Repeating(failure);

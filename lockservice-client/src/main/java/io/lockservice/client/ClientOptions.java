@@ -46,7 +46,7 @@ public final class ClientOptions {
     private @Nullable String host;
     private String cellId = "";
     private Consumer<String> cellChangeListener = warning -> {};
-    private Supplier<@Nullable String> traceparent = () -> null;
+    private Supplier<@Nullable String> traceparentSource = () -> null;
 
     private ClientOptions(List<Address> addresses) {
         if (addresses.isEmpty()) {
@@ -65,8 +65,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Uses only the cell with this id, which {@code lockctl status} shows. A cell that is restored from a backup has a new id, so calls
-     * then fail with {@code wrong-cell-id}. Replicas before version 9 do not check the id.
+     * Pins the client to the cell with this id, which {@code lockctl status} shows. Calls to any other cell fail with
+     * {@code wrong-cell-id}. That includes a cell restored from a backup, which gets a new id. Replicas older than protocol version 9 do
+     * not check the id.
      *
      * <p>By default, or if the value is null or empty, no id is set. The client then stays with the first cell that serves it, and switches
      * to another only when the first no longer answers at any address that the client knows.
@@ -89,8 +90,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Uses this Vert.x instance instead of one of the client's own. The client does not close it. Its address resolver decides
-     * how long host names are cached.
+     * Makes the client use this Vert.x instance instead of creating its own. Closing the client leaves the instance open. The instance's
+     * address resolver determines how long host names are cached.
      */
     public ClientOptions vertx(Vertx value) {
         vertx = value;
@@ -98,9 +99,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Sends {@code Authorization: Bearer} with every call. If any configured address is {@code https}, the token is sent over
-     * {@code https} only. White space around the token is removed, because files often end with a line break. Null or an empty
-     * token means none.
+     * Sends {@code Authorization: Bearer} with every call. If any configured address is {@code https}, the token is sent over {@code https}
+     * only. White space around the token is removed, because files often end with a line break. If the token is null or empty, the header
+     * is not sent.
      *
      * @throws IllegalArgumentException if the token has characters that a header cannot carry
      */
@@ -110,13 +111,19 @@ public final class ClientOptions {
     }
 
     /**
-     * Same as {@link #bearerToken}, for tokens that expire: the client gets the token from {@code source} before each call. The source runs
-     * on the client's own thread, and must not block. It should keep returning the same token while that token is valid, because each new
-     * token needs a new WebSocket {@link #channel(boolean) channel}. If the source throws, the client uses the previous token.
+     * Same as {@link #bearerToken}, for tokens that expire: the client gets the token from {@code source} before each call. If the source
+     * throws, the client uses the previous token.
      *
-     * <p>If a token from {@code source} or from {@link #bearerTokenFile} expires, a call waits for a new token. If none arrives by the
-     * call's deadline, the call fails with {@code unauthenticated}. Keep-alives, watches and unlimited waits keep trying. A request that
-     * waits for a lock loses its place in the queue if the new token arrives more than a second late.
+     * <p>The source runs on the client's own thread, and must not block. It should keep returning the same token while that token is valid,
+     * because each new token needs a new WebSocket {@link #channel(boolean) channel}.
+     *
+     * <p>If a token from {@code source} or from {@link #bearerTokenFile} expires, calls wait for a new one:
+     *
+     * <ul>
+     *   <li>An ordinary call fails with {@code unauthenticated} if no new token arrives by its deadline.
+     *   <li>Keep-alives, watches and waits without a time limit keep retrying.
+     *   <li>A queued lock request loses its place if the new token is more than a second late.
+     * </ul>
      */
     public ClientOptions bearerTokenFrom(Supplier<@Nullable String> source) {
         token = BearerToken.from(source);
@@ -124,8 +131,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Same as {@link #bearerToken}, with the token in this file. The client reads it again every second, so a renewed token
-     * needs no restart.
+     * Same as {@link #bearerToken}, but reads the token from a file. The client rereads the file every second, so you can renew the token
+     * without a restart.
      *
      * @throws IllegalArgumentException with a message that names the file, if it cannot be read or has no token
      */
@@ -135,9 +142,10 @@ public final class ClientOptions {
     }
 
     /**
-     * The certificate of the CA that signed the certificates of the replicas, for {@code https} addresses. The file is
-     * in PEM format and may have several CAs. The client then trusts no others; by default it trusts those of the JVM.
-     * This file and those of {@link #certificate} are read again every second, and new connections use what is in them.
+     * Sets the PEM file with the certificate of the CA that signed the replicas' certificates, for {@code https} addresses. The file may
+     * list several CAs, and the client trusts only those. By default, the client uses the JVM's trust store.
+     *
+     * <p>Every second, the client rereads this file and the files given to {@link #certificate}. Changes apply to new connections.
      *
      * @throws IllegalArgumentException with a message that names the file, if it cannot be used
      */
@@ -178,7 +186,8 @@ public final class ClientOptions {
 
     /**
      * How long the client waits for one replica before it also asks another, in milliseconds; default 3,000. A late reply from the first
-     * replica is still accepted. The timeout is extended by the time allowed for waiting for a lock and for sending a large body.
+     * replica is still accepted. A lock request gets its wait time on top of this timeout, and a request with a large body gets extra time
+     * for the upload.
      *
      * <p>If a replica has stopped answering all calls, the client asks another sooner: after 300 ms or twice the recent response time,
      * whichever is longer.
@@ -215,11 +224,14 @@ public final class ClientOptions {
     }
 
     /**
-     * Maximum number of concurrent waiting calls (long polls, for example for locks) to one replica; default 1,024. Keep-alives do not
-     * count towards it: without a {@link #channel(boolean) channel}, they have a separate limit of the same size.
+     * Maximum number of concurrent waiting calls (long polls, for example for locks) to one replica; default 1,024. A WebSocket
+     * {@link #channel(boolean) channel} carries at most 896 waiting calls, even if this limit is higher.
      *
      * <p>When the limit is reached, a request for a free lock still succeeds at once. A request for a held lock cannot join the lock's
-     * queue until another long poll ends, which can take 20 s. A channel carries at most 896 waiting calls, whatever this limit is.
+     * queue until another long poll ends, which can take 20 s.
+     *
+     * <p>Keep-alives do not count towards the limit. If the client uses HTTP instead of a channel, they have a separate limit of the same
+     * size.
      */
     public ClientOptions maxWaitingCalls(int value) {
         maxWaitingCalls = checkedConnectionLimit(value, "maxWaitingCalls");
@@ -271,12 +283,12 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets the source of each call's header {@code traceparent} (W3C Trace Context). By default, or if the source returns null, none is
-     * sent. The source runs on the calling thread, and must not block. The cell shows the trace id in its log, in error replies, and with
-     * the holder of a lock.
+     * Sets the source of each call's {@code traceparent} header (W3C Trace Context). The header is omitted by default, and whenever the
+     * source returns null. The source runs on the calling thread, and must not block. The cell shows the trace id in its log, in error
+     * replies, and with the holder of a lock.
      */
     public ClientOptions traceparentFrom(Supplier<@Nullable String> source) {
-        traceparent = source;
+        traceparentSource = source;
         return this;
     }
 
@@ -294,7 +306,7 @@ public final class ClientOptions {
         return given == null ? MachineName::get : () -> given;
     }
 
-    /** A copy of what a client needs while it runs, so that later changes of these options do not affect it. */
+    /** Returns a snapshot of the settings that a running client needs. Later changes to these options do not affect the snapshot. */
     Settings settings() {
         return new Settings(
                 addresses,
@@ -311,7 +323,7 @@ public final class ClientOptions {
 
     /** Returns a supplier of the calling thread's {@code traceparent} header. It supplies null if there is no header, or an invalid one. */
     Supplier<@Nullable String> traceparent() {
-        Supplier<@Nullable String> source = traceparent;
+        Supplier<@Nullable String> source = traceparentSource;
         return () -> {
             AtomicReference<@Nullable String> suppliedHeader = new AtomicReference<>();
             UserCode.run("the source of the traceparent", () -> suppliedHeader.set(source.get()));

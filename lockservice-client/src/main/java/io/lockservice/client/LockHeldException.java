@@ -18,7 +18,10 @@ public final class LockHeldException extends LockServiceException {
         this.waiters = waiters;
     }
 
-    /** Returns the lock's holders at the time of the cell's reply. Empty if the cell was not asked, or did not answer in time. */
+    /**
+     * Returns the lock's holders at the time of the cell's reply. The list is empty if the cell did not answer in time, or if the client
+     * refused the request locally, for example because the same session already holds the lock.
+     */
     public List<Reply.Holder> holders() {
         return holders;
     }

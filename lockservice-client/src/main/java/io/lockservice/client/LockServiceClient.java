@@ -52,19 +52,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connects a program to a cell. One client per process is enough. It is thread-safe, and only closing it blocks.
  *
- * <p>Methods return a Vert.x {@link Future}. Its handlers run on the caller's Vert.x context, or on the client's own thread if the caller
- * has none. They must not block there. An ordinary thread can wait with {@code future.await()}.
+ * <p>Methods return a Vert.x {@link Future}. Its handlers must not block. They run on the caller's Vert.x context, or on the client's own
+ * thread if the caller has no context. An ordinary thread can wait with {@code future.await()}.
  *
  * <p>If a replica is down or has no leader, an operation is retried at the other replicas, with growing pauses, until its deadline. All
  * attempts of a write carry the same {@code Idempotency-Key}, so that it is executed only once. If an operation fails,
  * {@link LockServiceException#outcomeUnknown()} tells whether it may have been executed.
  *
- * <p>The client and everything made with it may be closed in any order. If your code hangs while a recipe, such as an election, is being
- * closed, the locks stay held until their leases expire.
+ * <p>You may close the client and the objects created from it in any order. These include recipes: features built on top of the client,
+ * such as elections. If your code hangs while a recipe is closing, the locks stay held until their leases expire.
  *
- * <p>The client's threads, and those that its callbacks start, are daemon threads. Even so, the client delays the JVM's exit by up to 10 s
- * for each {@code close()} that is finishing in the background, and for each call of a leader's {@code revoked} callback. An unbroken
- * series of these calls therefore keeps the JVM running until you close the client.
+ * <p>The client's threads are daemon threads, as are the threads that its callbacks start. However, each of the following keeps the JVM
+ * alive for up to 10 s:
+ *
+ * <ul>
+ *   <li>a {@code close()} that is finishing in the background;
+ *   <li>a call of a leader's {@code revoked} callback.
+ * </ul>
+ *
+ * <p>If such calls follow one another without a gap, the JVM keeps running until you close the client.
  */
 public final class LockServiceClient implements AutoCloseable {
     /** How often an idle client wakes up to check its leases, which may have run out while the machine was suspended. */
@@ -92,7 +98,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final Closing closing;
     private final RefusedFences refusedFences = new RefusedFences(() -> loop().nanoTime());
     private final @Nullable Vertx ownedVertx;
-    private final @Nullable ThreadLoop ownThread;
+    private final @Nullable ThreadLoop ownedThreadLoop;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final Set<Future<Session>> openingSessions = new LinkedHashSet<>();
     private final Set<Future<Void>> closingSessions = new LinkedHashSet<>();
@@ -114,8 +120,8 @@ public final class LockServiceClient implements AutoCloseable {
         this.failover = new Failover(this.loop, transport, settings, chance, this::recordEpoch, observers);
         this.maxWaitingCalls = Math.min(options.maxWaitingCalls(), MAX_WAITS_PER_CHANNEL);
         this.ownedVertx = ownedVertx;
-        this.ownThread = loop instanceof ThreadLoop thread ? thread : null;
-        this.closing = new Closing(this.loop, ownedVertx != null || ownThread != null);
+        this.ownedThreadLoop = loop instanceof ThreadLoop thread ? thread : null;
+        this.closing = new Closing(this.loop, ownedVertx != null || ownedThreadLoop != null);
         this.host = options.host();
     }
 
@@ -207,11 +213,15 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Executes an operation that needs no session.
+     * Executes an operation that needs no session. The returned future fails with:
      *
-     * @return the cell's answer. Fails with a {@link LockServiceException} if the cell refuses, with {@link NoLeaderException}
-     *     if nothing was executed before the deadline, and with {@link OutcomeUnknownException} if a write may have been
-     *     executed
+     * <ul>
+     *   <li>{@link LockServiceException} if the cell refuses the operation;
+     *   <li>{@link NoLeaderException} if nothing was executed before the deadline;
+     *   <li>{@link OutcomeUnknownException} if a write may have been executed.
+     * </ul>
+     *
+     * @return the cell's answer
      */
     public Future<Response> execute(Operation operation) {
         return begin(operation).future();
@@ -274,7 +284,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * The retry policy for recipes.
+     * Returns the retry policy for elections and other recipes built on this client.
      *
      * @hidden
      */
@@ -303,8 +313,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Returns the helper with which recipes implement {@code close()}: it starts their shutdown, and waits for it if the calling thread may
-     * block.
+     * Returns the helper that elections and other recipes use to implement {@code close()}. The helper starts the recipe's shutdown and, if
+     * the calling thread may block, waits for the shutdown to finish.
      *
      * @hidden
      */
@@ -342,8 +352,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Returns this client's single instance of the class {@code type}, which {@code factory} creates at the first call. Recipes keep their
-     * state for each client here. Thread-safe.
+     * Returns this client's single instance of {@code type}, and creates it with {@code factory} on first use. Recipes (features built on
+     * top of the client) use this to store per-client state. Thread-safe.
      */
     public <T> T recipe(Class<T> type, Function<LockServiceClient, T> factory) {
         return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
@@ -360,10 +370,15 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Closes this client: first stops elections and other recipes, then closes all sessions, which releases their locks at once, and then
-     * the connections. Any of this client's futures that are still pending then fail. Election leaders, and other threads that hold a
-     * {@code ThreadLock}, are notified and given time to stop. If one of them does not stop in time, its session is left to expire instead
-     * of being closed.
+     * Closes this client in three steps.
+     *
+     * <ol>
+     *   <li>Elections and other recipes stop. Leaders, and other threads that hold a {@code ThreadLock}, are notified and given time to
+     *       finish.
+     *   <li>All sessions are closed, which releases their locks at once. If a leader or holder has not finished in time, its session is
+     *       left to expire instead.
+     *   <li>The connections are closed, and any of this client's futures that are still pending fail.
+     * </ol>
      *
      * @return completes when everything is closed
      */
@@ -391,14 +406,14 @@ public final class LockServiceClient implements AutoCloseable {
             return first.future();
         }
         closing.clientIsClosedBy(Thread.currentThread());
-        // Pass a method reference, because the overload that takes a promise needs a type that only Vert.x 5 has. Under
-        // Vert.x 4, this class would fail to load before it could report the unsupported version.
+        // Pass a method reference rather than the promise, so that this class still loads under Vert.x 4 and can report
+        // that version as unsupported. The overload that takes a promise uses a type that only Vert.x 5 has.
         loop.execute(() -> closeGracefully().onComplete(newPromise::handle));
         return newPromise.future();
     }
 
     /**
-     * Checks that this client is open. For recipes that keep working until they are closed.
+     * Checks that this client is open. Long-running recipes, such as elections, call this so that they do not start on a closed client.
      *
      * @throws IllegalStateException if this client is closed or is being closed
      */
@@ -423,8 +438,8 @@ public final class LockServiceClient implements AutoCloseable {
                 }
                 leftMs = Math.max(leftMs, session.remainingMs());
             }
-            // The program's own code may take long to stop, or never stop. Wait for it no longer than the leases last:
-            // after that, its locks are free anyway.
+            // Limit the wait for the close hooks: they depend on application code, which may stop late or never. Once
+            // the leases have run out, the locks are free anyway.
             Future<Void> sessionsClosed = loop.within(leftMs, first).transform(ignored -> closeSessions());
             return Future.join(first, sessionsClosed).transform(ignored -> closeConnections());
         });
@@ -450,8 +465,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private Future<Void> closeLoop() {
-        if (ownThread != null) {
-            return ownThread.close();
+        if (ownedThreadLoop != null) {
+            return ownedThreadLoop.close();
         }
         return ownedVertx == null ? Future.succeededFuture() : ownedVertx.close();
     }
@@ -471,8 +486,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Waits up to 10 s for {@code end}, the future of a recipe's shutdown. An interrupt during the call ends the wait, but an interrupt
-     * flag that was already set does not.
+     * Waits up to 10 s for a recipe, such as an election, to shut down. {@code end} is the future of that shutdown. An interrupt ends the
+     * wait only if it arrives during this call.
      *
      * <p>On a Vert.x thread or in a callback from this client, this method returns at once, because a wait could block the shutdown itself.
      *
@@ -484,7 +499,7 @@ public final class LockServiceClient implements AutoCloseable {
         return closing.await(end.toCompletionStage().toCompletableFuture(), mayWait);
     }
 
-    /** Makes the shutdown of this client wait for {@code end}, the closing of one session. */
+    /** Makes this client's shutdown wait for a session that is closing. {@code end} completes when the session is closed. */
     void trackClosingSession(Future<Void> end) {
         closingSessions.add(end);
         end.onComplete(ignored -> closingSessions.remove(end));

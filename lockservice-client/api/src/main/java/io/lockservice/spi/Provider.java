@@ -3,10 +3,10 @@ package io.lockservice.spi;
 import io.lockservice.LockService;
 import java.util.Map;
 
-/** A client that implements {@link LockService}. {@link java.util.ServiceLoader} finds it. */
+/** A factory for {@link LockService} clients. Implementations are found with {@link java.util.ServiceLoader}. */
 public interface Provider {
     /**
-     * Creates a client with what the program has set in its builder.
+     * Creates a client with the settings from a {@link LockService.Builder}.
      *
      * @throws IllegalArgumentException if a setting cannot be used
      */

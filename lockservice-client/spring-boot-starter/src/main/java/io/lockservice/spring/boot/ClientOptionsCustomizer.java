@@ -6,11 +6,11 @@ import io.lockservice.client.ClientOptions;
  * Changes how the client connects, for options that no property can express, such as a token from code. Every bean of this type is called
  * before the client is created.
  *
- * <p>With {@code spring.config.import}, the starter first reads the cell before any bean exists. That read uses only the customizers that
- * {@code META-INF/spring.factories} lists.
+ * <p>If you use {@code spring.config.import}, the starter reads the initial settings from the cell before any bean exists. That read
+ * therefore uses only the customizers listed in {@code META-INF/spring.factories}.
  */
 @FunctionalInterface
 public interface ClientOptionsCustomizer {
-    /** Changes {@code options}, which contain what the properties say. */
+    /** Changes {@code options}, to which the application's {@code lockservice} properties have already been applied. */
     void customize(ClientOptions options);
 }

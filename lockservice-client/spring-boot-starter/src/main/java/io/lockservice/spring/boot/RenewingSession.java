@@ -9,14 +9,18 @@ import io.vertx.core.Future;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The application's session. It is opened at its first use, replaced at the first use after it has ended, and closed with the
- * client. So ask for it each time, and do not keep it in a field. The new session does not get the locks or ephemeral nodes of the old one.
+ * Provides the application's shared session, and replaces it after it has ended. Thread-safe.
  *
- * <p>All users share the session: do not close it. Thread-safe.
+ * <p>The session is opened on first use, and closed with the client: do not close it yourself. If the session ends, the next use opens a
+ * new one, which inherits no locks or ephemeral nodes. So ask this object for the session each time, instead of keeping the session in a
+ * field.
  *
- * <p>A bean that injects a plain {@code Session} gets a separate session, which is not replaced when it ends. If the bean is in the refresh
- * scope, a refresh closes that session. Each call of {@code getObject()} on an {@code ObjectProvider<Session>} opens a new session, which
- * you must close.
+ * <p>There are two ways to get a separate session, which is neither shared nor replaced:
+ *
+ * <ul>
+ *   <li>Inject a plain {@code Session}. If your bean is in the refresh scope, a refresh closes the session.
+ *   <li>Call {@code getObject()} on an {@code ObjectProvider<Session>}. Each call opens a new session, which you must close.
+ * </ul>
  */
 public final class RenewingSession {
     private final LockServiceClient client;
