@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The kinds of problems. Each has an HTTP status, a title and advice for users, and says whether a refused call may still be executed. */
+/**
+ * The kinds of problems. Each has an HTTP status, a title and advice for users, and says whether the failed call may nevertheless take
+ * effect.
+ */
 public enum ProblemCode {
     BAD_REQUEST(
             400,
@@ -227,12 +230,12 @@ public enum ProblemCode {
             "The request is for another cell",
             "Nothing was done. Check the address. A cell that was restored or created again has a new id.");
 
-    /** Which part of the cell reports a problem. That determines whether another attempt of the same call can have a different outcome. */
+    /** The stage at which a call failed, which determines whether a retry can have a different outcome. */
     private enum Decided {
         /** The replicated state machine refused the call. A retry with the same idempotency key gets the same reply. */
         BY_STATE_MACHINE,
 
-        /** The request itself is invalid, so the cell executes no attempt of it. */
+        /** The request itself is invalid, so the cell never executes it, however often it is retried. */
         BY_REQUEST,
 
         /**
@@ -264,16 +267,16 @@ public enum ProblemCode {
     }
 
     /**
-     * Whether the cell keeps this refusal as the outcome of the write, so that a retry with the same idempotency key gets it again. That is
-     * true for the refusals of the replicated state machine.
+     * Whether this refusal comes from the replicated state machine, and is therefore stored as the outcome of the write. A retry with the
+     * same idempotency key then gets the same refusal.
      */
     public boolean kept() {
         return whereDecided == Decided.BY_STATE_MACHINE;
     }
 
     /**
-     * Whether a replica can give this refusal without putting the call into the replicated log. The refused attempt then had no effect, but
-     * another attempt of the same call may have been executed, or may still be.
+     * Whether a replica can refuse an attempt with this code before the attempt reaches the replicated log. Such an attempt has no effect.
+     * However, another attempt of the same call may already have been executed, or may be executed later.
      */
     public boolean isBeforeLog() {
         return whereDecided == Decided.BEFORE_REPLICATION;

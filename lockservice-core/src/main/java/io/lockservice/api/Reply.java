@@ -22,14 +22,14 @@ public sealed interface Reply {
     record SessionOpened(String session, String client, long leaseMs, long remainingMs) implements Reply {}
 
     /**
-     * The reply to a keep-alive.
+     * The reply to a keep-alive. Counted from when the client sent the keep-alive, the lease lasts {@code remainingMs}, plus
+     * {@code waitedMs} if that is known.
      *
      * @param leaseMs the full length of the session's lease
-     * @param remainingMs how long the lease lasts, counted from when the client sent the keep-alive. It is less than {@code leaseMs} if the
-     *     lease was not renewed, because the session is closing or is late in acknowledging events
-     * @param events events that the session has not acknowledged, but not always all of them
-     * @param waitedMs how long the leader held the keep-alive before it measured {@code remainingMs}, or -1 if unknown. The client may add
-     *     this time to {@code remainingMs}
+     * @param remainingMs the time that was left on the lease when the leader replied. It is less than {@code leaseMs} if the lease was not
+     *     renewed, because the session is closing or is late in acknowledging events
+     * @param events a batch of the session's unacknowledged events; there may be more
+     * @param waitedMs how long the leader held the keep-alive before it replied, or -1 if unknown
      */
     record KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events, long waitedMs) implements Reply {
         /** Creates a reply whose {@code waitedMs} is -1, which means unknown. */
@@ -89,7 +89,7 @@ public sealed interface Reply {
         }
     }
 
-    /** An open handle. {@code instance} is the {@link Stat#instance} of the node that it has opened. */
+    /** An open handle. {@code instance} is the {@link Stat#instance} of the node that the handle refers to. */
     record HandleState(HandleId handle, String name, long instance, List<HandleMode> modes, List<Event.Type> events) {}
 
     /** The handle is open. {@code created} is true if the node did not exist before. */
@@ -144,8 +144,11 @@ public sealed interface Reply {
     record Waiter(String session, String client, LockMode mode, long waitedMs) {}
 
     /**
-     * The state of a lock; {@code mode} is null if it is free. {@code delayRemainingMs} is the time that is left of a
-     * lock-delay: 0 if there is none, -1 if the answering replica does not know it. {@code part} is null if the lists are complete.
+     * The state of a lock.
+     *
+     * @param mode the mode in which the lock is held; null if the lock is free
+     * @param delayRemainingMs the remaining lock-delay; 0 if there is none, or -1 if the answering replica does not know it
+     * @param part the paging data; null if {@code holders} and {@code waiters} are complete
      */
     record LockState(
             String name,
@@ -175,12 +178,14 @@ public sealed interface Reply {
     }
 
     /**
-     * A page of locks. {@code next} is the cursor for the next page, and null on the last page. The cursor of an empty page must not be
-     * passed to a client, because it names the last lock that the listing skipped, which the client may lack permission to read.
+     * A page of locks. {@code next} is the cursor for the next page, and null on the last page.
+     *
+     * <p>Never pass the cursor of an empty page to a client. That cursor is the name of the last lock that was filtered out, so it could
+     * reveal a lock that the client is not allowed to read.
      */
     record LockPage(List<LockState> locks, @Nullable String next) implements Reply {}
 
-    /** Whether a sequencer is valid; {@code reason} is null if it is. */
+    /** The result of checking a sequencer. {@code reason} says why the sequencer is invalid, and is null for a valid one. */
     record SequencerState(Sequencer sequencer, @Nullable InvalidSequencer reason) implements Reply {}
 
     /** A file was written or a directory made. {@code created} is true if it did not exist before. */
@@ -235,11 +240,13 @@ public sealed interface Reply {
     record HistoryRules(List<HistoryRule> rules) implements Reply {}
 
     /**
-     * The steps that would restore a file or subtree to a past moment, see {@link Request.PlanRollback}.
+     * The steps that would restore a file or subtree to a past moment (see {@link Request.PlanRollback}). A large plan is split into
+     * several transactions.
      *
-     * @param steps up to 1,000, in the order in which they must be done. Steps with {@link RollbackStep.Action#KEEP} come last
+     * @param steps at most the first 1,000 steps, in execution order. {@link RollbackStep.Action#KEEP} steps, which change nothing, come
+     *     last
      * @param inFirst how many of the steps are in the first transaction. Only these steps include file contents
-     * @param changes the number of steps in the whole plan, even beyond the first 1,000, not counting {@code KEEP} steps
+     * @param changes the number of steps other than {@code KEEP} in the whole plan, which may exceed 1,000
      * @param transactions how many transactions the whole plan needs
      */
     record RollbackPlan(List<RollbackStep> steps, int inFirst, int changes, int transactions) implements Reply {}
@@ -255,7 +262,7 @@ public sealed interface Reply {
      * A page of the cell's {@linkplain Request.SetAclRule ACL rules}, ACL assignments and ACL files.
      *
      * @param closed whether the cell has strict ACLs, see {@link Request.CloseCell}
-     * @param rules all rules on the first page, none on the others
+     * @param rules all ACL rules if this is the first page; empty on later pages
      * @param nodes the root, and the nodes whose ACLs differ from those of their directory
      * @param files the ACL files
      * @param next where the next page begins; null on the last page
@@ -273,8 +280,8 @@ public sealed interface Reply {
     /**
      * A page of the usage of quotas.
      *
-     * @param principals the names of the known principals. An entry of the kind {@link Use#OWNER} has only a hash, and the caller finds its
-     *     principal by hashing these names
+     * @param principals the names of the known principals. {@link Use#OWNER} entries identify a principal only by a hash, so the caller
+     *     hashes these names to find out whom each entry belongs to
      * @param next where the next page begins; null on the last page
      */
     record UsagePage(
@@ -304,15 +311,15 @@ public sealed interface Reply {
         /** The {@code quota} of an entry that measures the heap usage of earlier file versions, in bytes. */
         public static final String HISTORY = "historyBytes";
 
-        /** The {@code kind} of an entry for all users together. Its {@code name} is empty. */
+        /** The {@code kind} of an entry that reports the total usage. Its {@code name} is empty. */
         public static final String ALL = "all";
 
         /** The {@code kind} of an entry whose {@code name} is a principal. */
         public static final String PRINCIPAL = "principal";
 
         /**
-         * The {@code kind} of an entry for a principal that is identified only by a hash of its name. The entry's {@code name} is the
-         * suffix of that principal's session ids: a dash and the hash (see {@link SessionOwner#endFor}).
+         * The {@code kind} of an entry whose {@code name} is a dash followed by the hash of a principal. That principal's session ids end
+         * with the same string (see {@link SessionOwner#endFor}).
          */
         public static final String OWNER = "owner";
 
@@ -353,12 +360,12 @@ public sealed interface Reply {
      * The state of the cell.
      *
      * @param replicas its members
-     * @param faultTolerance how many arbitrary voters can fail without stopping writes, or {@link #UNKNOWN_TOLERANCE}
+     * @param faultTolerance how many voting replicas can fail, in the worst case, without stopping writes; or {@link #UNKNOWN_TOLERANCE}
      * @param sessions number of living sessions
      * @param nodes number of files and directories, including the root
      * @param locks number of locks in use
-     * @param level the cluster version and the versions of the members; null from a replica before version 7
-     * @param health of each member, ascending by id; null from a replica before version 9
+     * @param level the cluster version and the versions of the members; null if the answering replica is older than protocol version 7
+     * @param health the health of each member, sorted by id; null if the answering replica is older than protocol version 9
      */
     record CellState(
             List<ReplicaState> replicas,
@@ -370,7 +377,8 @@ public sealed interface Reply {
             @Nullable List<ReplicaHealth> health)
             implements Reply {
         /**
-         * The fault tolerance that a follower reports. Only the leader knows the real one, because only it knows which followers keep up.
+         * The value of {@code faultTolerance} in a follower's reply. The real value depends on which followers are keeping up, and only the
+         * leader knows that.
          */
         public static final int UNKNOWN_TOLERANCE = -1;
 
@@ -412,9 +420,9 @@ public sealed interface Reply {
      * The health of one member of the cell.
      *
      * @param id the replica
-     * @param problem why the replica cannot count towards a majority, as the rest of a sentence that starts with "replica N"; empty if it
-     *     can
-     * @param priority the replica with the highest one is the preferred leader
+     * @param problem why the replica cannot count towards a majority, or empty if it can. The text completes a sentence that starts with
+     *     "replica N", for example "is stopping"
+     * @param priority the replica's election priority. The replica with the highest priority is the preferred leader
      * @param links the connections from the other members, as far as they are known
      */
     record ReplicaHealth(int id, String problem, int priority, List<Link> links) {}
@@ -429,12 +437,13 @@ public sealed interface Reply {
     record Link(int from, boolean isHeard, int roundTripMs) {}
 
     /**
-     * The cluster version, which determines the features that a cell uses, and the versions of its members.
+     * The cell's cluster version, and the protocol version that each member runs.
      *
-     * @param level the cluster version. It rises to a version only once every member is known to support that version, and never decreases
+     * @param level the cluster version, which determines the features that the cell uses. It rises to N only once every member is known to
+     *     support version N, and never decreases
      * @param oldestVersion the oldest version that a member may run
      * @param heldBack why the cell does not yet use all features that the answering replica supports; empty if it uses them all
-     * @param members ascending by id
+     * @param members the version of each member, sorted by id
      * @param closed whether the cell has strict ACLs, see {@link Request.CloseCell}
      */
     record CellLevel(int level, int oldestVersion, String heldBack, List<MemberVersion> members, boolean closed) {}

@@ -62,7 +62,7 @@ public sealed interface Request {
                     RaiseRevision,
                     ChangeHistory,
                     Transaction {
-        /** Whether the request is refused if the call has no session. */
+        /** Whether this request requires a session, and is refused without one. */
         default boolean needsSession() {
             if (this instanceof WriteFile write) {
                 return write.ephemeral();
@@ -106,7 +106,7 @@ public sealed interface Request {
                         && (all.turn() != null || all.operations().anyMatch(Request::needsLedgers)));
     }
 
-    /** A request about one node, which can also be made through a handle. */
+    /** A request about a single node. Such a request can also be made through a handle. */
     interface OfNode {
         /** The node. */
         Name name();
@@ -195,15 +195,15 @@ public sealed interface Request {
      * Ends a session.
      *
      * @param session the session
-     * @param afterMs time until the session ends, in milliseconds; keep-alives no longer extend it. 0 ends it now
+     * @param afterMs the delay before the session ends, in milliseconds, or 0 to end it now. Keep-alives cannot postpone the end
      */
     record CloseSession(String session, long afterMs) implements Write {}
 
     /**
      * Reads a session with its locks, queue entries, ephemeral nodes and handles.
      *
-     * @param limit the maximum total number of locks, queue entries, nodes and handles in the reply; 0 for all of them, which is refused if
-     *     the reply would be too large
+     * @param limit the maximum total number of locks, queue entries, nodes and handles in the reply, or 0 for no limit. A request without a
+     *     limit is refused if the reply would be too large
      * @param after the {@code next} of the previous page, or empty
      */
     record GetSession(String session, int limit, String after) implements Read {
@@ -273,7 +273,7 @@ public sealed interface Request {
     /** Releases the lock that the call's session holds, or removes its queue entry. */
     record Release(Name name) implements Write, OfNode {}
 
-    /** Takes a lock from all its holders, and ends its lock-delays. Meant for operators. The queue stays. */
+    /** Revokes a lock from all its holders, and ends its lock-delays. Waiters stay in the queue. Meant for operators. */
     record ForceRelease(Name name) implements Write, OfNode {}
 
     /**
@@ -319,8 +319,14 @@ public sealed interface Request {
             implements Write, OfNode {}
 
     /**
-     * Registers an instance of a service as an ephemeral file of the call's session. Creates missing directories. If the session already
-     * owns the file, only the content changes. If another session of the same client owns it, the file is replaced.
+     * Registers an instance of a service as an ephemeral file of the call's session. Creates missing directories. If the file already
+     * exists, the result depends on its owner:
+     *
+     * <ul>
+     *   <li>If the call's session owns the file, only the content changes.
+     *   <li>If another session with the same non-empty client name and the same principal owns it, a new file replaces the old one.
+     *   <li>Otherwise the request is refused.
+     * </ul>
      *
      * @param name the file
      * @param content where the instance can be reached
@@ -357,7 +363,7 @@ public sealed interface Request {
             PERMANENT,
             /** The cell deletes the file when the call's session ends. */
             SESSION,
-            /** The cell deletes the file a while after its last child was deleted. */
+            /** The file acts like a ZooKeeper container node: the cell deletes it some time after its last child is deleted. */
             UNTIL_EMPTY
         }
 
@@ -412,9 +418,9 @@ public sealed interface Request {
      * Makes the cell's revision at least {@code revision}, so that zxids keep growing after a migration from ZooKeeper. The caller needs
      * the right to write {@code name}.
      *
-     * <p>Only the server's ZooKeeper port sends this request. The port accepts a {@code revision} only if it is safely below the revision
-     * at which a cell restored from a backup would start now. That starting revision is computed from the clock, and must exceed all
-     * earlier revisions.
+     * <p>Only the server's ZooKeeper port sends this request. The port limits {@code revision} to keep restores safe. A cell restored from
+     * a backup derives its first revision from the clock, and that revision must exceed all earlier ones. So the port accepts only values
+     * safely below the revision that the clock would give now.
      */
     record RaiseRevision(Name name, long revision) implements Write, OfNode {}
 
@@ -427,7 +433,8 @@ public sealed interface Request {
     sealed interface ChangeHistory extends Write permits SetHistoryRule, RemoveHistoryRule, EraseHistory {}
 
     /**
-     * Sets how many earlier versions the files at and below a name keep. If the name has no {@link HistoryRule} yet, its node must exist.
+     * Sets the {@link HistoryRule} of a file or subtree, which says how many earlier versions each file keeps. The node must exist, unless
+     * the request replaces an existing rule.
      */
     record SetHistoryRule(HistoryRule rule) implements ChangeHistory {}
 
@@ -456,9 +463,9 @@ public sealed interface Request {
      * Plans the writes that would restore a file, or a directory with everything below it, to the contents at a past moment. It changes
      * nothing.
      *
-     * @param unchangedSince the plan is refused if it would undo a change after this revision; null for no such condition
-     * @param isResumed whether the caller continues a rollback that it has partly executed. {@code unchangedSince} is then the revision at
-     *     which the first plan was made
+     * @param unchangedSince a revision, or null. If set, the request is refused if the plan would undo a change made after that revision
+     * @param isResumed whether the caller is resuming a partly executed rollback. If so, {@code unchangedSince} is the revision at which
+     *     the rollback was originally planned
      */
     record PlanRollback(Name name, Moment to, @Nullable Long unchangedSince, boolean isResumed) implements Read {}
 
@@ -471,7 +478,7 @@ public sealed interface Request {
      * Reads what a principal may do with a node. If the node does not exist, reads the rights that apply to creating it.
      *
      * @param principal whose rights to look up
-     * @param acl the name of an ACL to evaluate in place of the node's read, write and change ACLs, or null
+     * @param acl null to evaluate the node's own read, write and change ACLs, or the name of an ACL to evaluate instead of all three
      */
     record TestAcl(Name name, String principal, @Nullable String acl) implements Read {}
 
@@ -510,8 +517,8 @@ public sealed interface Request {
     sealed interface Govern extends Write permits CloseCell, SetAclRule, RemoveAclRule {}
 
     /**
-     * Turns on strict ACLs in a cell that an earlier version has created, so that principals can no longer undo each other's ACLs. Despite
-     * its name, this request does not stop the cell.
+     * Turns on strict ACLs: additional checks that keep principals from undoing each other's ACLs. A new cell has them from the start, so
+     * only a cell created by an earlier release needs this. Despite its name, this request does not stop the cell.
      */
     record CloseCell() implements Govern {}
 
@@ -535,7 +542,7 @@ public sealed interface Request {
     /**
      * Opens a node for the call's session (Burrows, section 2.6).
      *
-     * @param handle its id, which the server generates and nobody can guess
+     * @param handle the id of the new handle, which the server generates and nobody can guess
      * @param name the node
      * @param modes what the handle may be used for; permissions are checked now and not again
      * @param events events of the node and its children that the session is notified of
@@ -573,13 +580,13 @@ public sealed interface Request {
     // Transactions
 
     /**
-     * Executes all of {@code then} if all {@code guards} hold, otherwise all of {@code otherwise}. If one of these operations
-     * fails, none takes effect.
+     * Atomically executes one of two lists of operations, depending on whether all preconditions (guards) hold. If an operation fails, none
+     * of the operations takes effect.
      *
-     * @param guards conditions; an empty list always holds
-     * @param then {@link WriteFile}, {@link MakeDirectory}, {@link DeleteNode}, {@link Acquire} without waiting,
-     *     {@link Release}, {@link GetStat}, {@link Edit}, {@link Expect}
-     * @param otherwise operations of the same types
+     * @param guards the preconditions; an empty list always holds
+     * @param then the operations to execute if all guards hold. The allowed types are {@link WriteFile}, {@link MakeDirectory},
+     *     {@link DeleteNode}, {@link Acquire} without waiting, {@link Release}, {@link GetStat}, {@link Edit} and {@link Expect}
+     * @param otherwise the operations to execute if any guard does not hold. The same types are allowed
      */
     record Transaction(List<Guard> guards, List<Request> then, List<Request> otherwise) implements Write {
         /** Maximum number of guards and operations, including both branches. */
@@ -634,13 +641,14 @@ public sealed interface Request {
         record Epoch(long epoch) implements Guard {}
 
         /**
-         * A guard (a transaction's precondition) that checks and advances a per-session sequence number, called the turn, which starts at
-         * 0. If all guards of the transaction hold, the turn becomes {@code next}, even if an operation then fails.
+         * Checks and advances the session's turn, a sequence number that starts at 0. A client uses the turn to keep pipelined transactions
+         * in order, and to fence off transactions sent over an earlier connection.
          *
-         * <p>A client uses the turn to keep pipelined transactions in order, and to fence off transactions sent over an earlier connection.
+         * <p>This condition holds if {@code from <= turn < next}. If all of the transaction's conditions hold, the turn becomes
+         * {@code next}, even if an operation then fails.
          *
-         * @param from the guard holds if the session's turn is at least {@code from} and less than {@code next}. If {@code from} is null,
-         *     the guard always holds
+         * @param from the lowest turn to accept, or null to skip the check of both bounds
+         * @param next the session's new turn
          */
         record Turn(@Nullable Long from, long next) implements Guard {}
     }
@@ -649,10 +657,18 @@ public sealed interface Request {
      * A transaction operation that fails unless a node exists and its ZooKeeper metadata ({@link Ledger}) is as expected. Unlike a
      * {@link Guard}, which is checked before the transaction runs, this check sees the effects of the preceding operations.
      *
+     * <p>The operation can also check one attribute, whose value it reads as a list of space-separated words. That check passes if:
+     *
+     * <ul>
+     *   <li>the node does not have the attribute;
+     *   <li>one of the words is in {@code oneOf}; or
+     *   <li>one of the words is a {@link #range}, written {@code range:A:B}, that covers an entry of {@code oneOf}.
+     * </ul>
+     *
      * @param contentWrites the expected {@link Ledger#contentWrites}, or null for any
      * @param attributeWrites the expected {@link Ledger#attributeWrites}, or null for any
-     * @param attribute if the node has this attribute, one of the space-separated words in its value must be in {@code oneOf}; empty for no
-     *     such condition. The word {@code range:A:B}, where A and B have equal length, stands for all words of that length from A to B
+     * @param attribute the name of the attribute to check, or empty for none
+     * @param oneOf the accepted words
      */
     record Expect(
             Name name,
@@ -666,9 +682,9 @@ public sealed interface Request {
                 Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
         /**
-         * Returns the text {@code range:first:last}. As a word in an attribute's value, it matches every entry of {@code oneOf} that lies
-         * between {@code first} and {@code last}, inclusive, and has the same length as these bounds. The two bounds must have equal
-         * length.
+         * Returns the pattern {@code range:first:last}, for use in an attribute's value. The two bounds must have the same length. The
+         * pattern covers every string of that length from {@code first} to {@code last}, inclusive. For example, {@code range:10:25} covers
+         * {@code 17}, but not {@code 170}.
          */
         public static String range(String first, String last) {
             return RANGE_PREFIX + first + ":" + last;
@@ -687,8 +703,8 @@ public sealed interface Request {
             if (value == null) {
                 return true;
             }
-            // Use a sorted set instead of comparing all pairs: the attribute's value and oneOf can each have hundreds
-            // of words.
+            // Look up each space-separated word of the value in a sorted copy of oneOf. Comparing all pairs would be
+            // slow, because both sides can have hundreds of words.
             NavigableSet<String> acceptedWords = new TreeSet<>(BY_LENGTH_THEN_TEXT);
             acceptedWords.addAll(oneOf);
             for (String word : value.split(" ", -1)) {
@@ -697,7 +713,7 @@ public sealed interface Request {
                     return true;
                 }
             }
-            // An entry of oneOf that contains spaces matches consecutive words of the value.
+            // An entry of oneOf may itself have several words. It matches if the value contains that whole phrase.
             return oneOf.stream()
                     .anyMatch(text -> text.contains(" ") && (" " + value + " ").contains(" " + text + " "));
         }
@@ -718,8 +734,10 @@ public sealed interface Request {
         }
 
         /**
-         * Whether a node's ZooKeeper metadata meets all conditions of this operation. If {@code hasRanges} is false, a {@link #range} in
-         * the value of {@code attribute} is treated as an ordinary word, as in a cell that does not support ranges yet.
+         * Whether a node's ZooKeeper metadata meets all conditions of this operation.
+         *
+         * @param hasRanges whether the cell supports {@link #range} patterns in attribute values yet. If false, they are compared as
+         *     literal text
          */
         public boolean holds(Ledger ledger, boolean hasRanges) {
             return admits(ledger, hasRanges)
@@ -731,7 +749,7 @@ public sealed interface Request {
     /** Reads a file's content and stat together. */
     record ReadFile(Name name) implements Read, OfNode {}
 
-    /** Reads a node's stat, with its content if {@code content} is set and it is a file. */
+    /** Reads a node's stat. If the node is a file and {@code content} is true, the reply includes the file's content. */
     record GetStat(Name name, boolean content) implements Read, OfNode {}
 
     /**
@@ -765,7 +783,8 @@ public sealed interface Request {
      * @param recursive whether to include all descendants. A recursive read of the cell's root also returns
      *     {@link Event.Type#SESSION_EXPIRED} events
      * @param after where to start, or null to start from the present
-     * @param limit approximate maximum number of events; a revision is split only if it does not fit into a reply
+     * @param limit approximate maximum number of events. The events of one revision are returned together, unless they do not fit into one
+     *     reply
      */
     record ReadEvents(
             Name name, boolean recursive, @Nullable EventPosition after, int limit) implements Read {

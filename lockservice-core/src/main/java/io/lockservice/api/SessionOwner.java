@@ -3,8 +3,9 @@ package io.lockservice.api;
 import java.util.function.Predicate;
 
 /**
- * Encodes a session's owner in the session's id, as a suffix with a hash of the principal. So every replica can check the owner without the
- * replicated state. The id of an anonymous session has no suffix, and everyone who knows the id may use the session.
+ * Encodes a session's owner in the session's id, so that any replica can check ownership without reading the replicated state. The id ends
+ * with a suffix that contains a hash of the owning principal. The id of an anonymous session has no suffix, and everyone who knows the id
+ * may use the session.
  */
 public final class SessionOwner {
     /** What {@link #of} returns for an anonymous session. */
@@ -12,7 +13,10 @@ public final class SessionOwner {
 
     private static final char DASH = '-';
 
-    /** The length of the hash in a session id. It holds 100 bits, so that nobody can find another principal with the same hash. */
+    /**
+     * The number of base-32 digits in a principal's hash. They encode 100 bits, enough that nobody can find another principal with the same
+     * hash.
+     */
     private static final int HASH_CHARS = 20;
 
     private static final String BASE32_DIGITS = "0123456789abcdefghijklmnopqrstuv";
@@ -49,8 +53,8 @@ public final class SessionOwner {
 
     /** Appends the hash of the session's owner to a client name, so that equal client names of different principals can be told apart. */
     public static String client(String session, String client) {
-        // Append a dash if an anonymous session's client name already ends in what looks like an owner's hash. This
-        // keeps the session from posing as a client of that owner.
+        // An anonymous session has no hash to append, so it could try to impersonate a principal by choosing a client
+        // name that already ends in that principal's hash. Appending a dash to such a name prevents this.
         return isOwned(session) || !isOwned(client) ? client + of(session) : client + DASH;
     }
 

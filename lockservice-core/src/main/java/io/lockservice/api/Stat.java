@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param childGeneration incremented whenever a child is created or removed
  * @param checksum 64-bit hash of the content alone; 0 for a directory, or if the caller may not read the node
  * @param length length of the content in bytes; 0 if the caller may not read the node
- * @param childCount number of direct children
+ * @param childCount number of direct children; 0 if the caller may not read the node
  * @param createdRevision the cell's revision that created the node
  * @param modifiedRevision the last revision that changed the content or a generation
  * @param createdAt when the node was created, in milliseconds since 1970; 0 if the cell did not yet record timestamps at the time
