@@ -114,8 +114,8 @@ public interface Loop {
     }
 
     /**
-     * Runs {@code task}, which processes a reply of the cell, on the loop like {@link #execute}. If the task completes a call, the handlers
-     * of that call's future may run before this method returns.
+     * Same as {@link #execute}, for a task that processes a reply from the cell. If the task completes a call, the handlers of that call's
+     * future may run before this method returns.
      *
      * @hidden
      */

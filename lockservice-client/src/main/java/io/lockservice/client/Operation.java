@@ -49,12 +49,11 @@ public record Operation(
     }
 
     /**
-     * The timeouts and retry settings of an operation. A long poll lets the cell delay its answer by up to {@code waitMs}, which is added
-     * to both timeouts.
+     * The timeouts and retry settings of an operation.
      *
      * @param withinMs the timeout for all attempts together; 0 for the client's default
      * @param attemptMs the timeout for one attempt; 0 for the client's default
-     * @param waitMs the length of the long poll; 0 for none
+     * @param waitMs how long the cell may delay its answer to a long poll; 0 if this is not a long poll. Added to both timeouts above
      * @param maxBackoffMs the longest pause between two attempts; 0 for the client's default
      * @param lane the connection pool to use, such as that for ordinary calls, long polls or keep-alives
      * @param once whether retries are disabled
@@ -120,8 +119,8 @@ public record Operation(
     }
 
     /**
-     * Creates a read that checks whether a sequencer is valid, that is, whether its lock is still held. The answer has {@code valid}, and
-     * {@code reason} if it is not.
+     * Creates a read that checks whether a sequencer is valid, that is, whether its lock is still held. The answer has the field
+     * {@code valid}. For an invalid sequencer, it also has the field {@code reason}.
      */
     public static Operation checkSequencer(String sequencer) {
         return query(Paths.SEQUENCER_CHECK).json(new JsonObject().put("sequencer", sequencer));
@@ -179,11 +178,11 @@ public record Operation(
     }
 
     /**
-     * Returns a copy whose {@link #idempotencyKey} is marked as never sent before. The key is then treated like one that the client
-     * generates: the cell may discard the stored outcome as soon as the client has received the answer.
+     * Returns a copy that declares this to be the first use of its {@linkplain #idempotencyKey idempotency key}. This lets the cell forget
+     * the outcome as soon as the client has received the answer, as it does for keys that the client generates.
      *
-     * <p>Reuse the key only if this operation gets no answer or gets {@code 202 Accepted}. After any other answer, the cell may no longer
-     * recognize a duplicate.
+     * <p>Send the same key again only if this operation got no answer, or got {@code 202 Accepted}. After any other answer, the cell may no
+     * longer recognize the key, and could execute the write a second time.
      */
     public Operation firstWithItsKey() {
         return new Operation(method, path, headers, body, key, isWrite, timing, true);
@@ -197,7 +196,7 @@ public record Operation(
         return new Operation(method, path, headers, body, key, isWrite, timing.waiting(waitMs), isKeyNew);
     }
 
-    /** Returns a copy with this deadline instead of the client's default, in milliseconds. */
+    /** Returns a copy with a timeout of {@code ms} milliseconds for all attempts together, instead of the client's default. */
     public Operation withinMs(long ms) {
         return new Operation(method, path, headers, body, key, isWrite, timing.within(ms), isKeyNew);
     }

@@ -25,7 +25,7 @@ public final class OutcomeUnknownException extends LockServiceException {
         this.firstSentNanos = firstSentNanos;
     }
 
-    /** When the first attempt was sent, by {@link Loop#elapsedNanos} of the client that sent it. */
+    /** When the first attempt was sent, as a {@link Loop#elapsedNanos} value of the sending client. */
     long firstSentNanos() {
         return firstSentNanos;
     }

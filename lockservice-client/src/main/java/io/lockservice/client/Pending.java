@@ -17,8 +17,8 @@ public final class Pending<T> {
     private final Runnable cancel;
 
     /**
-     * Runs when the caller stops waiting, for example after an interrupt. It cancels the call. If {@link #undoneBy} was used, it also
-     * releases a result that still arrives, such as a lock.
+     * Cancels the call for a caller that has stopped waiting, for example after an interrupt. If {@link #undoneBy} was used, this action
+     * also releases a result that arrives anyway, such as a lock.
      */
     private final Runnable cancelAndUndo;
 
@@ -56,13 +56,13 @@ public final class Pending<T> {
      */
     public T await() throws InterruptedException {
         try {
-            // Check for an interrupt here, because Vert.x 5.2 does not if the future is already complete.
+            // Check for an interrupt here, because Vert.x 5.2 skips that check if the future is already complete.
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             return future.await();
         } catch (Exception e) {
-            // Cancel the call. This does nothing if the call itself has failed.
+            // The caller has stopped waiting, so cancel the call. This is a no-op if the call has already failed.
             cancelAndUndo.run();
             // Vert.x throws InterruptedException without declaring it.
             if (e instanceof InterruptedException interrupted) {
@@ -73,10 +73,8 @@ public final class Pending<T> {
     }
 
     /**
-     * Returns the result as a {@link CompletableFuture}. If the program completes that future itself, by {@code cancel} or
-     * {@code orTimeout} for example, the call is cancelled.
-     *
-     * <p>Stages derived from it do not cancel the call.
+     * Returns the result as a {@link CompletableFuture}. Completing the returned future yourself, for example with {@code cancel} or
+     * {@code orTimeout}, cancels the call. Completing or cancelling a dependent stage does not.
      */
     public CompletableFuture<T> toCompletableFuture() {
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -29,21 +29,23 @@ import org.jspecify.annotations.Nullable;
  * A lease on everything that a program holds in a cell (Burrows, section 2.8). The client renews it until the session is
  * closed.
  *
- * <p>The client measures the lease on its monotonic clock, from when it <em>sent</em> the last successful keep-alive, and subtracts the
- * possible clock drift. The lease therefore always ends in the client before it ends in the cell. As long as keep-alives succeed, at least
- * half of the lease remains.
+ * <p>If the lease runs out without an answer from the cell, the session is in {@linkplain State#JEOPARDY jeopardy}: its locks may be lost.
+ * Its calls then wait until the session is safe again. A waiting call fails if the session ends. If the call's deadline passes first, the
+ * call fails with a {@code NoLeaderException} ({@code in-jeopardy}).
+ *
+ * <p>A session that has ended never comes back, and nothing replaces it silently: open a new one and acquire the locks again.
+ *
+ * <p>The client measures the lease conservatively, so that the lease always ends in the client before it ends in the cell:
+ *
+ * <ul>
+ *   <li>The client counts on its monotonic clock from when it <em>sent</em> the last successful keep-alive, and subtracts the possible
+ *       clock drift. As long as keep-alives succeed, at least half of the lease remains.
+ *   <li>Time that the machine spends suspended counts against the lease, even if the monotonic clock stops. On systems other than Linux, a
+ *       forward jump of the wall clock looks like a suspension, and can put the session in jeopardy until the cell next answers.
+ * </ul>
  *
  * <p>{@link #state()}, {@link #isSafe()} and {@link #remainingMs()} may be called from any thread. They read the clock on every call, so
  * they are correct right after a process pause, even before any listener is called.
- *
- * <p>Time that the machine spends suspended counts against the lease, even if the monotonic clock stops. On systems other than Linux, a
- * forward jump of the wall clock looks like a suspension, and can put the session in jeopardy until the cell next answers.
- *
- * <p>If the lease runs out without an answer from the cell, the session is in {@linkplain State#JEOPARDY jeopardy}, and its calls wait
- * until it is safe again. A waiting call fails if the session ends. If the call's deadline passes first, the call fails with a
- * {@code NoLeaderException} ({@code in-jeopardy}).
- *
- * <p>A session that has ended never comes back, and nothing replaces it silently: open a new one and acquire the locks again.
  */
 public final class Session {
     private static final System.Logger LOG = PlainLog.of(Session.class);
@@ -109,8 +111,8 @@ public final class Session {
     /** Starts renewing the lease. Called before any other call in the session. */
     void begin() {
         if (cacheLimits != null) {
-            // Track the session's writes from the start, although the cache is created only at its first use. The cache
-            // must not store a node while an earlier write to it is still in flight.
+            // Start tracking the session's writes now. The cache is created later, on first use, and needs to know
+            // which writes are already in flight so that it does not cache their nodes.
             guardWrites(recipe(OwnWrites.class, ignored -> new OwnWrites(cell)));
         }
         keepAlives.start();
@@ -135,10 +137,12 @@ public final class Session {
      */
     public interface WriteGuard {
         /**
-         * Called before {@code operation} is sent.
+         * Records that {@code operation} is about to be sent, and returns a callback for its outcome.
          *
-         * @return a callback for the outcome, which receives null if the operation was executed, and otherwise the failure. The cell may
-         *     still execute the operation if the failure is an {@link OutcomeUnknownException}, or is not a {@link LockServiceException}
+         * <p>The cell may still execute an operation that has failed with an {@link OutcomeUnknownException}, or with anything other than a
+         * {@link LockServiceException}.
+         *
+         * @return a callback whose argument is null if the operation succeeded, and the failure otherwise
          */
         Consumer<@Nullable Throwable> sending(Operation operation);
     }
@@ -181,9 +185,13 @@ public final class Session {
     }
 
     /**
-     * Whether the program is assumed to have noticed a loss of the session's locks. This is the case if the program has closed the session
-     * or has a listener on it. It is also the case if the latest call to {@link #isSafe} was made at or after {@code sinceNanos} and
-     * returned false.
+     * Whether the program is assumed to have noticed a loss of the session's locks. True if any of these holds:
+     *
+     * <ul>
+     *   <li>The program has closed the session.
+     *   <li>The program has a listener on the session.
+     *   <li>The latest call to {@link #isSafe} returned false, and was made at or after {@code sinceNanos}.
+     * </ul>
      *
      * <p>{@code HeldLock.close} uses this method to throw only for a loss that the program has not noticed.
      *
@@ -213,8 +221,8 @@ public final class Session {
     }
 
     /**
-     * Adds one of the client's internal listeners. Unlike a listener added with {@link #addListener}, it does not count as notifying the
-     * program of a lost lock, so it does not stop {@code HeldLock.close} from throwing for that loss.
+     * Adds one of the client's internal listeners. Unlike {@link #addListener}, this method does not imply that the program will hear about
+     * a lost lock, so {@code HeldLock.close} still reports such a loss by throwing.
      *
      * @hidden
      */
@@ -230,8 +238,8 @@ public final class Session {
 
     /** Removes a listener. */
     public void removeListener(SessionListener listener) {
-        // If the session is no longer safe, the listener counts as having warned the program, so leave it in
-        // applicationListeners. Otherwise HeldLock.close would throw for an unnoticed loss (see isLossKnown).
+        // Once the session is unsafe, assume that this listener has warned the program. Keep the listener in
+        // applicationListeners, so that isLossKnown stays true and HeldLock.close does not report the loss again.
         if (state() == State.SAFE) {
             applicationListeners.remove(listener);
         }
@@ -286,9 +294,10 @@ public final class Session {
     }
 
     /**
-     * Ends the session at once. The cell releases its locks without lock-delay, and deletes its ephemeral nodes unless another
-     * session has them open. Stop using what the locks protect before this call. The listeners are called when the cell has
-     * answered, or after a second.
+     * Ends the session at once. Stop using the resources that its locks protect before you call this method.
+     *
+     * <p>The cell releases the session's locks without lock-delay, and deletes the session's ephemeral nodes unless another session has
+     * them open. The listeners are notified when the cell answers, or after one second at the latest.
      *
      * @return completes when the cell has ended the session. Fails if the cell has not confirmed that within the operation timeout; the
      *     client then retries until the session has expired
@@ -329,11 +338,12 @@ public final class Session {
     }
 
     /**
-     * Keeps the session's locks from being released until {@code work} is complete. If the session is closed while the work is still
-     * running, the client lets the lease run out instead of asking the cell to end the session. Thread-safe.
+     * Keeps the session's locks from being released until {@code work} is complete. Thread-safe. While the work is running:
      *
-     * <p>When the whole client is closed, it first waits up to the operation timeout for the work to finish, and keeps renewing the lease
-     * in the meantime.
+     * <ul>
+     *   <li>Closing the session lets the lease run out, instead of asking the cell to end the session.
+     *   <li>Closing the whole client first waits up to the operation timeout for the work to finish. The lease is renewed during that wait.
+     * </ul>
      *
      * @hidden
      */
@@ -382,10 +392,10 @@ public final class Session {
     }
 
     /**
-     * Delays the effect of closing this session until the time {@code nanos}. If the session is closed before then, the cell keeps the
-     * session and its locks until that time, even if this process exits. {@code nanos} is a {@link Loop#elapsedNanos} value, at most a day
-     * in the future. Thread-safe.
+     * Sets the earliest time at which closing this session takes effect. If the session is closed sooner, the cell keeps the session and
+     * its locks until that time, even if this process exits. Thread-safe.
      *
+     * @param nanos a {@link Loop#elapsedNanos} value, at most a day in the future
      * @hidden
      */
     public void lingerUntil(long nanos) {
@@ -393,8 +403,10 @@ public final class Session {
     }
 
     /**
-     * Stops renewing the lease, so that the session expires unless it is closed first. Call this before waiting for work under the
-     * session's locks to stop, so that work that hangs cannot keep the session alive.
+     * Stops renewing the lease. The session will expire unless it is closed first.
+     *
+     * <p>If a task uses the session's locks, call this method before you wait for the task to stop. The locks are then freed even if the
+     * task hangs.
      */
     public void stopRenewal() {
         loop.execute(() -> {
@@ -404,7 +416,7 @@ public final class Session {
     }
 
     /**
-     * Whether the lease is still being renewed, which it is until {@link #stopRenewal}. Call it on the client's loop.
+     * Returns true until {@link #stopRenewal} has stopped the renewal of the lease. Must be called on the client's loop.
      *
      * @hidden
      */
@@ -494,7 +506,7 @@ public final class Session {
                 : "; the last one failed: " + lastKeepAliveFailure.getMessage();
     }
 
-    /** When the session will be in jeopardy if it is not renewed, by {@link Loop#elapsedNanos}. */
+    /** The {@link Loop#elapsedNanos} time at which the session enters jeopardy unless its lease is renewed. */
     long safeUntilNanos() {
         return lease.endNanos();
     }

@@ -30,8 +30,8 @@ public final class SessionExpiredException extends LockServiceException {
     }
 
     /**
-     * Returns a copy of this exception for a write that was executed before the session ended. The copy adds {@code more} to the detail.
-     * Its {@link #outcomeUnknown()} is true, because false would promise that nothing was executed.
+     * Returns a copy of this exception for a write that was executed before the session ended. The copy has {@code more} appended to its
+     * detail. Its {@link #outcomeUnknown()} returns true, because callers take false to mean that nothing was executed.
      *
      * @hidden
      */

@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SessionListener {
     /**
-     * An event that the cell sent with a keep-alive: either a node event to which an open handle has subscribed, or one of
-     * {@code lock-acquired}, {@code lock-lost}, {@code invalidate}, {@code leader-changed} or {@code events-dropped}. It is acknowledged
-     * after all listeners were called. Fields that do not apply to the type are empty, 0 or null.
+     * An event that the cell sent in its reply to a keep-alive. The client acknowledges the event after calling all listeners.
+     *
+     * <p>A session receives the node events to which its open handles have subscribed. It also receives {@code lock-acquired},
+     * {@code lock-lost}, {@code invalidate}, {@code leader-changed} and {@code events-dropped}. Fields that do not apply to an event's type
+     * are empty, 0 or null.
      *
      * @param seq grows with each event of the session, possibly with gaps
      * @param type as in {@code docs/using/http-locks.md}, "Session events"

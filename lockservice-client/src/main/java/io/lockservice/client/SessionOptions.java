@@ -105,12 +105,15 @@ public record SessionOptions(
      * Returns a copy with a cache of up to 5,000 entries and 16 MiB. Repeated reads are then answered locally, and are never stale. The
      * cache stores file contents, stats and lists of children, and remembers which nodes do not exist.
      *
-     * <p>The cell tracks at most 10,000 cached entries per session, and further reads are not cached. An entry that the client has evicted
-     * counts towards that limit until its node changes.
+     * <p>A read is not cached in these cases:
      *
-     * <p>While a session is changing a node or waiting for the node's lock, it caches neither that node nor its ancestors. They stay
-     * uncached for the rest of the session if the request is cancelled or has an unknown outcome, unless a retry with
-     * {@link Operation#settling} determines the outcome.
+     * <ul>
+     *   <li>The cell already tracks 10,000 cached entries for the session. An entry that the client has evicted counts towards this limit
+     *       until its node changes.
+     *   <li>The session has a request in flight to change or lock the node, or one of the node's descendants.
+     *   <li>Such a request was cancelled or has an unknown outcome. The node then stays uncached until the session ends, or until a retry
+     *       with {@link Operation#settling} determines the outcome.
+     * </ul>
      */
     public SessionOptions withCache() {
         return withCache(DEFAULT_CACHE_LIMITS);

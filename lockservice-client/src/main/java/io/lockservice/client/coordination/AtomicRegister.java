@@ -25,10 +25,11 @@ import org.jspecify.annotations.Nullable;
  * A value that programs read and replace atomically: the content of a file, at most 256 KiB. A read always returns the latest value. If two
  * programs replace the same value with {@link #compareAndSet}, only one succeeds.
  *
- * <p>A write takes effect at most once. If its outcome is unknown, the client retries it with the same idempotency key until the outcome is
- * known or the {@linkplain #settlingWithin settling time} is over; then the future fails with
- * {@link io.lockservice.client.OutcomeUnknownException}. Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with
- * a {@link LockServiceException}.
+ * <p>A write takes effect at most once. If its outcome is unknown, the client retries the write with the same idempotency key, for
+ * {@linkplain #settlingWithin one minute by default}. If the outcome is still unknown after that, the future fails with
+ * {@link io.lockservice.client.OutcomeUnknownException}.
+ *
+ * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  */
 public final class AtomicRegister {
     private static final long FIRST_PAUSE_MS = 10;
@@ -75,8 +76,9 @@ public final class AtomicRegister {
     }
 
     /**
-     * Returns a view of this register with another settling time, which is how long a write with an unknown outcome is retried: 0 to 9
-     * minutes, by default 1 minute.
+     * Returns a view of this register with a different time limit for retrying a write whose outcome is unknown.
+     *
+     * @param value the limit, called the settling time: 0 to 9 minutes. The default is 1 minute
      */
     public AtomicRegister settlingWithin(Duration value) {
         if (value.isNegative() || value.compareTo(Operation.REPEATABLE) > 0) {

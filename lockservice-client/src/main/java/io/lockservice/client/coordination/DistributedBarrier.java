@@ -17,11 +17,14 @@ import java.util.Optional;
  * A barrier that makes programs wait until somebody opens it. The barrier is closed as long as its node exists. Any program may close or
  * open it.
  *
- * <p>When the barrier opens, every waiting program proceeds, even if the barrier is closed again immediately. A call that closes or opens
- * the barrier takes effect at most once. If its outcome is unknown, the client retries for up to a minute to determine the outcome.
- * Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
+ * <p>When the barrier opens, every waiting program proceeds, even if the barrier is closed again immediately.
+ *
+ * <p>A call that closes or opens the barrier takes effect at most once. If the call's outcome is unknown, the client retries for up to a
+ * minute to find out.
+ *
+ * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  */
-@SuppressWarnings("InlineMeSuggester") // Adding @InlineMe to deprecated methods needs an Error Prone dependency.
+@SuppressWarnings("InlineMeSuggester") // The suggested @InlineMe would add a dependency on Error Prone.
 public final class DistributedBarrier {
     private static final long NO_INSTANCE = -1;
 
@@ -39,8 +42,8 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Closes the barrier until {@link #remove} is called. A barrier that was already closed with {@link #setFor} will no longer open when
-     * the session that closed it ends.
+     * Closes the barrier until {@link #remove} is called. If a session has already closed the barrier with {@link #setFor}, the barrier now
+     * stays closed even after that session ends.
      *
      * @return true if the barrier was open. Fails with {@code barrier-owned} if the node is an ephemeral file owned by a single session
      */
@@ -73,8 +76,8 @@ public final class DistributedBarrier {
 
     /** Opens the barrier. Succeeds even if it is already open. */
     public Future<Void> remove() {
-        // Retry until the outcome is known. Otherwise an attempt could still be in flight when this call completes, and
-        // would reopen the barrier if it arrived after someone had closed the barrier again.
+        // Retry until the outcome is known, so that a delayed attempt cannot arrive after this call has completed and
+        // open a barrier that someone has closed again.
         return client.loop()
                 .call(() -> RetriedWrite.write(client, NodeApi.deleteNode(name, false), RetriedWrite.DEFAULT)
                         .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null)));
@@ -85,7 +88,10 @@ public final class DistributedBarrier {
         return RecipeNodes.read(client, name).map(Optional::isPresent);
     }
 
-    /** Begins a wait that ends when the barrier is open, or at once if it already is. To block, call {@link Waiting#await} on it. */
+    /**
+     * Starts waiting for the barrier to open. The wait ends at once if the barrier is already open. To block, call {@link Waiting#await} on
+     * the result.
+     */
     public Waiting<Void> whenOpen() {
         return Waiting.in(client, name, "the wait at " + name, new OpenCondition());
     }
@@ -114,10 +120,11 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Makes the barrier's {@link SharedEphemeralFile} permanent, so that a barrier closed with {@link #setFor} stays closed after the
-     * sessions end. Returns false if the node has changed or is gone.
+     * Turns the {@link SharedEphemeralFile} that {@link #setFor} created into a permanent file, so that the barrier no longer depends on
+     * any session. Returns false if the node was changed or deleted in the meantime.
      *
-     * <p>Writing content to the file is what makes it permanent. Deleting and recreating the file instead would briefly open the barrier.
+     * <p>Such a file becomes permanent when content is written to it. Unlike deleting and recreating the file, a write keeps the barrier
+     * closed throughout.
      */
     private Future<Boolean> makePermanent() {
         return client.call(NodeApi.getNode(name, true))
@@ -141,8 +148,10 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Sends a conditional write; the result is empty if the condition does not hold. Retries until the outcome is known. Otherwise an
-     * attempt could still be in flight when the call completes, and could close the barrier again after someone had opened it.
+     * Sends a conditional write. The result is empty if the condition does not hold.
+     *
+     * <p>A write with an unknown outcome is retried, so that a delayed attempt cannot arrive after this call has succeeded and close a
+     * barrier that someone has opened again.
      */
     private Future<Optional<Stat>> writeConditionally(ApiCall<Stat> conditional) {
         return RetriedWrite.write(client, conditional, RetriedWrite.DEFAULT)
@@ -158,19 +167,19 @@ public final class DistributedBarrier {
     }
 
     /**
-     * The condition that the barrier is open, or was open during the wait. If the node's instance number has changed since the last check,
-     * the node was deleted and created again, so the barrier was open in between.
+     * A condition that is met if the barrier is open now, or has been open since the last check. A new instance number reveals the second
+     * case: the barrier's node must have been deleted and created again.
      */
     private final class OpenCondition implements Waiting.Condition<Void> {
-        private long instance = NO_INSTANCE;
+        private long lastInstance = NO_INSTANCE;
 
         @Override
         public Future<Boolean> isMet() {
             return RecipeNodes.read(client, name).map(found -> {
                 long currentInstance = found.map(node -> node.stat().instance()).orElse(NO_INSTANCE);
-                boolean isOpen =
-                        currentInstance == NO_INSTANCE || (instance != NO_INSTANCE && currentInstance != instance);
-                instance = currentInstance;
+                boolean isOpen = currentInstance == NO_INSTANCE
+                        || (lastInstance != NO_INSTANCE && currentInstance != lastInstance);
+                lastInstance = currentInstance;
                 return isOpen;
             });
         }

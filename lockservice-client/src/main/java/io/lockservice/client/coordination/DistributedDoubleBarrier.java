@@ -15,22 +15,28 @@ import org.jspecify.annotations.Nullable;
  * Lets a fixed number of programs start a round together and finish it together. {@link #enterAsync} waits until enough programs have
  * entered, and {@link Pass#leaveAsync} waits until all of them have left. After that the next round can start.
  *
- * <p>Every waiting program holds a lock in {@code name/in}, so a program that dies while it waits does not count. One transaction chooses
- * the members of the round, and writes them to {@code name/round}. The members proceed once each of them has seen that file or has died.
- * Programs that arrive later or do not fit into the round wait for the next one. The cell deletes all these nodes when the last program has
- * left or died.
+ * <p>The barrier keeps its nodes in the directory {@code name}. A round starts in three steps:
+ *
+ * <ol>
+ *   <li>Each program that enters takes a lock in {@code name/in}. A program that dies while waiting loses its lock and no longer counts.
+ *   <li>One transaction chooses the members of the round, and writes them to the file {@code name/round}. Programs that arrive later or do
+ *       not fit into the round wait for the next one.
+ *   <li>The members proceed once each of them has seen that file or has died.
+ * </ol>
+ *
+ * <p>The cell deletes all these nodes when the last program has left or died.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  *
  * <p>A member whose process is paused can hold up a round, but only until its lease ends.
  */
-@SuppressWarnings("InlineMeSuggester") // Adding @InlineMe to deprecated methods needs an Error Prone dependency.
+@SuppressWarnings("InlineMeSuggester") // The suggested @InlineMe would add a dependency on Error Prone.
 public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;
 
     /**
-     * The delay before {@link #endRoundOrWatchIt} starts to watch for the end of a round. A failed watch starts again, so without a delay
-     * it could spin.
+     * The delay before {@link #endRoundOrWatchIt} starts to watch for the end of a round. The delay prevents a busy loop, because a watch
+     * that fails is restarted.
      */
     private static final long ROUND_WATCH_DELAY_MS = 1_000;
 
@@ -89,8 +95,9 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Cleans up after a cancelled or failed wait: ends the round once all members have left or died. This session may still hold a lock on
-     * the ephemeral file {@code name/round}. Without the cleanup, that lock would prevent the file from being deleted after the round.
+     * Makes sure that the round still ends after this session's wait was cancelled or has failed. The session may still hold a lock on the
+     * ephemeral file {@code name/round}, and the cell does not clean up a locked file. So the session has to end the round explicitly once
+     * all members have left or died.
      */
     private Future<Void> endAbandonedRound() {
         return session.client()
@@ -100,9 +107,11 @@ public final class DistributedDoubleBarrier {
     }
 
     /**
-     * Ends the round if all members have left. Otherwise, if this session has locked the file {@code name/round}, starts a background watch
-     * that ends the round later. The watch is needed in case the remaining members crash: none of them would end the round, and this
-     * session's lock would prevent the file from being deleted.
+     * Ends the round, by deleting the file {@code name/round}, if all members have left.
+     *
+     * <p>If members remain and this session holds a lock on the file, starts a background watch that ends the round once they are gone. The
+     * watch covers the case that those members crash: they cannot delete the file then, and the cell does not clean it up while it is
+     * locked.
      */
     private Future<Boolean> endRoundOrWatchIt(BarrierNodes.State state) {
         BarrierNodes.Round round = state.round();
@@ -186,9 +195,10 @@ public final class DistributedDoubleBarrier {
         }
 
         /**
-         * Takes a shared lock on the file {@code name/round}, and lets this member proceed once all members hold such a lock. Waiting for
-         * the others is necessary because the file exists only while it is locked. Otherwise a fast member could finish and close its
-         * session, and the file would disappear before the others had read it.
+         * Takes a shared lock on the file {@code name/round}, and lets this member proceed once all members hold such a lock.
+         *
+         * <p>The file exists only while somebody has it locked. Waiting for all members ensures that each has read the file before a fast
+         * member can finish, close its session and thereby release the only lock.
          */
         private Future<Boolean> lockRoundFileAndTryPass(
                 HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {

@@ -13,12 +13,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A semaphore with a fixed number of permits shared by all programs. Each permit is the lock of one node in {@code name/slots}. There can
- * therefore never be more holders than permits. As with any lock, a holder gets a fencing token and is notified if it loses its permit.
+ * A semaphore with a fixed number of permits shared by all programs. The semaphore keeps its nodes in the directory {@code name}. Each
+ * permit is the lock of one node in {@code name/slots}, so there can never be more holders than permits. As with any lock, a holder gets a
+ * fencing token and is notified if it loses its permit.
  *
- * <p>Requests that have to wait are served in order: each waits for the lock {@code name/queue}, and takes a permit while it holds that
- * lock. If a program dies at the head of the queue, those behind it wait until its lease ends. A new request takes a permit immediately
- * only if enough free permits remain for all waiting requests.
+ * <p>Requests are served fairly:
+ *
+ * <ul>
+ *   <li>A new request takes a permit immediately only if that leaves enough free permits for all waiting requests.
+ *   <li>Any other request queues for the lock {@code name/queue}. The holder of that lock takes the next free permit.
+ *   <li>If a program dies at the head of the queue, the requests behind it wait until its lease ends.
+ * </ul>
  *
  * <p>The cell deletes the nodes of a semaphore when nobody holds a permit or waits for one.
  *
@@ -28,7 +33,7 @@ import java.util.List;
  * <p>Callers need read and write permission on the directory. Each permit counts towards the session's lock quota, and so does one
  * additional lock for the semaphore itself.
  */
-@SuppressWarnings("InlineMeSuggester") // Adding @InlineMe to deprecated methods needs an Error Prone dependency.
+@SuppressWarnings("InlineMeSuggester") // The suggested @InlineMe would add a dependency on Error Prone.
 public final class DistributedSemaphore {
     private static final int MAX_PERMITS = 1_000;
 
@@ -122,8 +127,8 @@ public final class DistributedSemaphore {
         try {
             SemaphoreNodes real =
                     new SemaphoreNodes(Name.parse(name(), session.cell()).path(), permits());
-            // Fail early if a node's name would be too long. The tickets, which stand for waiting requests, have the
-            // longest names.
+            // Fail early if any of the semaphore's node names would be too long. It is enough to check a ticket (the
+            // node of a waiting request), because tickets have the longest names.
             Name.parse(real.newTicket(session.client()), session.cell());
             return real;
         } catch (ProblemException e) {

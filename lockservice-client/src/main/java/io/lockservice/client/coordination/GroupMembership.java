@@ -23,10 +23,11 @@ import java.util.Optional;
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  *
- * <p>If another program has a member's file open, a watch can take up to 80 s to notice that the member's session has ended. The cell sends
- * no event in that case, so the watch only finds out when it next lists all members.
+ * <p>A {@linkplain #watch watch} normally learns from an event that a member is gone. However, the cell sends no event if a member's
+ * session ends while another program has the member's file open. The watch then finds out when it next lists all members, up to 80 s later.
  *
- * <p>The cell deletes the directories that members have created once they are empty, except a top-level one such as {@code /ls/local/app}.
+ * <p>A directory that was created by a joining member is deleted once it is empty, unless it is a top-level directory such as
+ * {@code /ls/local/app}.
  */
 public final class GroupMembership {
     private final LockServiceClient client;

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  * Registers instances of services and resolves services by name. One registry per process is enough. Thread-safe; only
  * closing blocks. Futures complete as {@link LockServiceClient} describes.
  *
- * <p>The registry registers an instance again after a leader change, a lost session or a restart of the cell. It keeps resolved
- * services up to date and available while the cell is unreachable.
+ * <p>The registry registers an instance again after a leader change, a lost session or a restart of the cell. It also keeps resolved
+ * services up to date. While the cell is unreachable, their last known instances remain available.
  *
  * <p>All registrations belong to one session, which the registry opens for the first registration and replaces if it expires. A new session
  * can immediately take over the registrations of an earlier session with the same client name. So keep the client name the same across
@@ -117,8 +117,8 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Same as {@link #register(String, String, Instance)}, with an initial {@link Health}. If that is down or draining, lookups leave the
-     * instance out until you {@linkplain Registration#report report} it as up.
+     * Same as {@link #register(String, String, Instance)}, with an initial {@link Health}. An instance that starts as down or draining is
+     * left out of lookups until you {@linkplain Registration#report report} it as up.
      */
     public Registration register(String service, String id, Instance instance, Health health) {
         InstanceJson.check(service);
@@ -290,16 +290,16 @@ public final class NameRegistry implements AutoCloseable {
             }
             chars += PercentText.encode(name).length() + 1;
             if (chars > MAX_SERVICE_NAMES_CHARS_PER_URL && !batch.isEmpty()) {
-                startResolving(batch, names);
+                resolveAloneOrAsBatch(batch, names);
                 batch = new ArrayList<>();
                 chars = PercentText.encode(name).length() + 1;
             }
             batch.add(name);
         }
-        startResolving(batch, names);
+        resolveAloneOrAsBatch(batch, names);
     }
 
-    private void startResolving(List<String> batch, List<String> allNames) {
+    private void resolveAloneOrAsBatch(List<String> batch, List<String> allNames) {
         if (batch.size() == 1 && allNames.size() == 1) {
             String name = batch.get(0);
             trackResolution(name, new Service(this, client, name).start());

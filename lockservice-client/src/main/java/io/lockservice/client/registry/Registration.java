@@ -30,20 +30,30 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that this program keeps registered. Its <i>entry</i> is the file that represents it in the cell. The client creates the entry
- * again if the session expires or the entry is deleted, and updates it after {@link #update} and {@link #report}. Thread-safe. Futures
- * complete as {@link LockServiceClient} describes.
+ * An instance that this program keeps registered. Its <i>entry</i> is the file that represents the instance in the cell. {@link #update}
+ * and {@link #report} change the entry. Thread-safe. Futures complete as {@link LockServiceClient} describes.
+ *
+ * <p>The client handles these problems by itself:
+ *
+ * <ul>
+ *   <li>If the session expires, the client creates the entry again.
+ *   <li>If the entry is deleted, the client notices within 10 s and creates it again.
+ *   <li>If a program with the same client name takes the entry over, the client notices within 10 s. It registers again only when the other
+ *       program's entry is gone.
+ *   <li>If a program with a different client name owns the entry, or the instance is invalid, the client retries with pauses of up to 5 s.
+ * </ul>
+ *
+ * <p>The cell may refuse an {@link #update}, for example because of a quota. Until the update is accepted:
+ *
+ * <ul>
+ *   <li>{@link Health} changes are still sent, and apply to the old {@link Instance}.
+ *   <li>A change to <i>up</i> is held back if the update has a new address, so that it does not attract traffic to the old address.
+ *   <li>The futures of {@link #update} and {@link #report} stay pending. They complete once the new instance and its health are both
+ *       stored.
+ * </ul>
  *
  * <p>Only one request is in flight at a time. A request with an unknown outcome is retried until the outcome is known, so that a delayed
  * old request cannot overwrite a newer one.
- *
- * <p>The registry notices within 10 s that the entry was deleted, or taken over by a program with the same client name. After a takeover,
- * it registers again only when the other program's entry is gone. If a client with another name has the entry, or the instance is invalid,
- * the registry retries with pauses of up to 5 s.
- *
- * <p>If the cell refuses an updated {@link Instance}, for example because of a quota, the registry still sends {@link Health} changes,
- * which then apply to the old instance. However, if the refused update has a new address, the registry does not report the old address as
- * up. The futures of {@link #update} and {@link #report} complete only when both the new instance and its health are stored.
  */
 public final class Registration {
     private static final System.Logger LOG = PlainLog.of(Registration.class);
@@ -54,8 +64,8 @@ public final class Registration {
         /** Nothing was sent yet. Changes to {@link #SENDING} once any earlier registration of the same instance has been removed. */
         NEW,
         /**
-         * The client is writing the entry, or deleting it because the cell is too old to store the health status. Changes to {@link #IDLE}
-         * when the request succeeds or fails.
+         * The client is writing the entry, or deleting it in {@link Registration#deleteEntryInsteadOfStoringHealth}. Changes to
+         * {@link #IDLE} when the request succeeds or fails.
          */
         SENDING,
         /**
@@ -64,8 +74,8 @@ public final class Registration {
          */
         IDLE,
         /**
-         * Another session has replaced the entry while this registration was idle. Changes to {@link #SENDING} when that session's entry is
-         * gone.
+         * Another session has replaced the entry with its own, so the client sends nothing. This state is reached from {@link #IDLE}, and
+         * changes to {@link #SENDING} when the other session's entry is gone.
          */
         TAKEN_OVER,
         /**
@@ -96,8 +106,8 @@ public final class Registration {
     private volatile @Nullable StoredEntry storedEntry;
 
     /**
-     * The content that the cell was too old to store, or null if there is none. An older release cannot mark an instance as down or
-     * draining, so the client deletes the entry instead and remembers the intended content here.
+     * The content that could not be stored because the cell runs an older release; null if there is none. Such a cell cannot mark an
+     * instance as down or draining, so the client deletes the entry instead and remembers the intended content here.
      */
     private @Nullable EntryContent contentUnsupportedByCell;
 
@@ -192,8 +202,9 @@ public final class Registration {
     }
 
     /**
-     * Reports whether the instance should get traffic. The client also uses this {@link Health} whenever it has to register again.
-     * Completes like {@link #registered()}. An instance that an operator has drained gets no traffic, whatever it reports.
+     * Reports whether the instance should get traffic. The client remembers this {@link Health}, and uses it whenever it has to register
+     * the instance again. Reporting up does not override an operator who has drained the instance. The future completes like that of
+     * {@link #registered()}.
      *
      * <p>A cell cannot store a health status if it runs an older release or has not finished upgrading. With such a cell, the client
      * deregisters the instance for as long as the instance is down or draining.
@@ -213,9 +224,11 @@ public final class Registration {
     }
 
     /**
-     * Deregisters the instance. Completes when the cell no longer has this registration. An entry that another session has registered in
-     * the meantime is kept. If the cell refuses the deletion, the client retries, and the future fails if the refusals continue until the
-     * operation timeout. Even after that, the client keeps retrying as long as the session lives.
+     * Deregisters the instance by deleting its entry. If another session has replaced the entry in the meantime, that session's entry is
+     * left alone. If the cell refuses the deletion, the client retries for as long as its own session lives.
+     *
+     * @return a future that completes when the cell no longer has this registration. It fails if the cell still refuses the deletion after
+     *     the operation timeout, but the retries continue
      */
     public Future<Void> deregister() {
         registry.forget(this);
@@ -266,8 +279,8 @@ public final class Registration {
     }
 
     /**
-     * Makes this registration wait until {@code before}, an earlier registration of the same instance, has been removed. Otherwise that
-     * removal could delete the new entry.
+     * Makes this registration wait until {@code before}, an earlier registration of the same instance, has been removed. Waiting keeps that
+     * removal from deleting the new entry.
      */
     void startAfterRemovalOf(@Nullable Registration before) {
         previousRegistrationRemoved = before == null ? Future.succeededFuture() : before.entryRemoved.future();
@@ -304,9 +317,11 @@ public final class Registration {
     }
 
     /**
-     * Reconciles this registration with its entry as a query found it in the cell. {@code entryInCell} is null if the query found no entry.
-     * A deleted or changed entry is written again, unless another session has taken it over. {@code changeCountAtQuery} is the value of
-     * {@link #changeCount} when the query was sent.
+     * Reconciles this registration with the result of a query to the cell. If the entry was deleted or changed, writes it again, unless
+     * another session has taken it over.
+     *
+     * @param changeCountAtQuery the value of {@link #changeCount} when the query was sent, used to ignore an outdated result
+     * @param entryInCell the entry that the query found; null if it found none
      */
     void compareWithCell(long changeCountAtQuery, @Nullable ServiceInstance entryInCell) {
         if (changeCountAtQuery != changeCount || (state != State.IDLE && state != State.TAKEN_OVER)) {
@@ -333,15 +348,15 @@ public final class Registration {
         } else if (current != null && entryInCell != null && differsFromStored(entryInCell, current.content())) {
             sendIfIdle();
         } else if (contentUnsupportedByCell != null) {
-            // The entry was deleted because the cell could not store a health status. Register again, in case the cell
-            // has been upgraded.
+            // The client deleted the entry earlier, because the cell's release could not store a health status. Try to
+            // register again, in case the cell has been upgraded since.
             sendIfIdle();
         }
     }
 
     /**
-     * Whether the entry in the cell differs from what this program has stored. A draining status is ignored, because the cell shows it for
-     * every instance that an operator has drained, whatever this program has reported.
+     * Whether the entry in the cell differs from what this program has stored. The health is not compared if the cell shows the instance as
+     * draining, because an operator can set that status regardless of what this program has reported.
      */
     private static boolean differsFromStored(ServiceInstance entryInCell, EntryContent stored) {
         return !entryInCell.instance().equals(stored.instance())
@@ -398,9 +413,11 @@ public final class Registration {
     /**
      * Returns the {@link EntryContent} to send next, which is normally {@link #wantedContent}.
      *
-     * <p>If the cell has refused an update of the {@link Instance} and the {@link Health} has changed too, returns the old instance with
-     * the new health, because even a full cell accepts a health change. This fallback is not used if the address has changed and the new
-     * health is up, since reporting the old instance as up would send traffic to the wrong address.
+     * <p>A refused update of the {@link Instance} should not hold up a change of {@link Health}, which even a full cell accepts. So if both
+     * are pending, this method returns the old instance with the new health.
+     *
+     * <p>The exception is a change to <i>up</i> when the refused update has a new address. That change waits for the update, so that it
+     * does not attract traffic to the old address.
      */
     private EntryContent contentToSend() {
         StoredEntry current = storedEntry;
@@ -448,8 +465,8 @@ public final class Registration {
      * Deletes the entry of an instance that is down or draining. This is the fallback for an older cell that cannot store a health status.
      */
     private void deleteEntryInsteadOfStoringHealth(EntryContent content) {
-        // Stop retrying any earlier attempt whose outcome was unknown. It carried the same health status, which this
-        // cell cannot store, so it cannot have succeeded.
+        // Stop retrying any earlier attempt whose outcome was unknown. That attempt must have failed too, because it
+        // carried the same unsupported health status.
         attemptWithUnknownOutcome = null;
         StoredEntry previous = storedEntry;
         storedEntry = null;
@@ -564,8 +581,8 @@ public final class Registration {
      */
     private Future<?> deleteEntryIfOwnedBy(Session session) {
         if (session.state() == Session.State.EXPIRED) {
-            // The entry is deleted with its session. If the registry has just closed the session, wait until the cell
-            // has confirmed that.
+            // The cell deletes the entry when the session ends. If the registry has just closed the session, shutdown()
+            // completes once the cell has confirmed the close.
             return session.shutdown();
         }
         return client.call(NodeApi.getStat(InstanceJson.file(service(), id())))

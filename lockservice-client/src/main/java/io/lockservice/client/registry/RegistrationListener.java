@@ -11,10 +11,17 @@ public interface RegistrationListener {
     default void registered(Registration registration) {}
 
     /**
-     * Called when the registration is lost, which means that other programs no longer find the instance. Either the session expired
-     * ({@code session-expired}), somebody deleted the entry ({@code registration-lost}), or another session took the entry over
-     * ({@link InstanceTakenException}). The registry registers the instance again as soon as possible. After a takeover, it first waits
-     * until the other session's entry is gone.
+     * Called when the registration is lost, which means that other programs no longer find the instance. The {@code reason} is one of
+     * these:
+     *
+     * <ul>
+     *   <li>{@code session-expired}: the session has expired.
+     *   <li>{@code registration-lost}: somebody deleted the instance's entry in the cell.
+     *   <li>{@link InstanceTakenException}: another session took the entry over.
+     * </ul>
+     *
+     * <p>The registry registers the instance again as soon as possible. After a takeover, it first waits until the other session's entry is
+     * gone.
      */
     default void lost(Registration registration, LockServiceException reason) {}
 

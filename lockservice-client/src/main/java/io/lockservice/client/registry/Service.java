@@ -58,7 +58,8 @@ public final class Service implements AutoCloseable {
     }
 
     /**
-     * Returns a cache that also has the instances that are not up, for {@code lockctl}. The caller closes it.
+     * Returns a cache of all instances of a service, including those that are down or draining. The caller must close the cache.
+     * {@code lockctl} uses this method.
      *
      * @hidden
      */
@@ -194,8 +195,8 @@ public final class Service implements AutoCloseable {
     private void onPollAnswered(ServiceChange change, long sentAtNanos, long waitMs) {
         consecutiveFailures = 0;
         lastFailure = null;
-        // Estimate when the cell sent this response, for ageMs(): now, or at the long poll's deadline if that is
-        // earlier. The cap keeps a response that sat unread during a process pause from looking fresh.
+        // Estimate when the cell sent this response, which ageMs() needs. Use the current time, but no later than the
+        // long poll's deadline, so that a response that sat unread during a process pause does not look fresh.
         long waitedNanos = Math.min(nowNanos() - sentAtNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
         applyChange(change, sentAtNanos + waitedNanos);
         long gapMs = MIN_POLL_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(nowNanos() - sentAtNanos);

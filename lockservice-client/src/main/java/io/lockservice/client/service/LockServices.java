@@ -9,8 +9,8 @@ public final class LockServices {
     private LockServices() {}
 
     /**
-     * Returns a {@link LockService} that uses the connections of {@code client}. Closing the client closes the result, but not the other
-     * way round.
+     * Returns a {@link LockService} that uses the connections of {@code client}. Closing the client also closes the returned service.
+     * Closing the service leaves the client open.
      *
      * @param sessions the options of the session that holds the locks. Service registrations have separate sessions, which use only the
      *     lease, the grace period and the metadata of these options

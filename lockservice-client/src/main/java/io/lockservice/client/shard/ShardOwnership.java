@@ -15,13 +15,13 @@ import java.util.zip.CRC32;
  * Splits a fixed number of shards among the programs that are alive. Each member gets its share by weight, and as few shards as
  * possible move when a member joins, leaves or changes its weight.
  *
- * <p>Each shard is a {@link LeaderElection}, with the same guarantees: it has at most one owner, each owner has a larger token
- * than the last, and an owner is told to stop before the next one starts. A member uses one session for all its shards. If that
- * expires, it joins again with a new one.
+ * <p>Each shard is a {@link LeaderElection}, with the same guarantees: it has at most one owner, each owner has a larger token than the
+ * last, and an owner is told to stop before the next one starts. A member uses one session for all its shards. If the session expires, the
+ * member joins again with a new one.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes.
  *
- * <p>The directory has these nodes:
+ * <p>The directory passed to {@link #join} has these nodes:
  *
  * <ul>
  *   <li>{@code group/members/ID}: ephemeral, such as {@code {"shards":64,"weight":1}};
@@ -80,7 +80,8 @@ public final class ShardOwnership implements AutoCloseable {
     }
 
     /**
-     * Completes when this program is a member. It gets its shards later, when their previous owners release them.
+     * Returns a future that completes when this program has become a member. The program gets its shards later, when their previous owners
+     * release them.
      *
      * @return a future that fails with {@code shards-differ} if the directory was set up with a different number of shards. In that case
      *     the program does not join

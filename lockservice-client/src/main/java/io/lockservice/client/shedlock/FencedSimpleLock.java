@@ -6,12 +6,13 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * A ShedLock lock with a fencing token for the writes of its task. Unlocking does not throw if the lock was lost or has expired.
- * Thread-safe.
+ * A ShedLock lock with a fencing token for the writes of its task. Thread-safe.
  *
- * <p>If the cell does not answer, {@code extend} throws {@code LockException}, and {@code unlock} returns after 3 s while the client
- * retries the release. A late {@code unlock} never releases somebody else's lock. The {@code lockAtLeastFor} passed to {@code extend} must
- * not exceed the lock's original {@code lockAtMostFor} or one day, whichever is shorter.
+ * <p>{@code unlock} is safe to call after the lock was lost or has expired: it does not throw, and never releases somebody else's lock. If
+ * the cell does not answer, {@code unlock} returns after 3 s, and the client retries the release in the background.
+ *
+ * <p>{@code extend} throws {@code LockException} if the cell does not answer. Its {@code lockAtLeastFor} argument must not exceed the
+ * lock's original {@code lockAtMostFor} or one day, whichever is shorter.
  */
 public final class FencedSimpleLock extends AbstractSimpleLock {
     private final LockServiceLockProvider provider;
@@ -45,8 +46,12 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     }
 
     /**
-     * Whether the lock is certainly still held. Returns false once {@code lockAtMostFor} has elapsed. An extended lock
-     * relies on keep-alives, so after an extension this also returns false whenever the client has not renewed the lease in time.
+     * Whether the lock is certainly still held. Returns false in either of these cases:
+     *
+     * <ul>
+     *   <li>{@code lockAtMostFor} has elapsed.
+     *   <li>The lease was not renewed in time. Only a lock that was extended, or lasts longer than a day, needs such renewals.
+     * </ul>
      *
      * <p>The method sends no request. It uses this program's clock, and includes time during which the machine was suspended.
      */

@@ -22,18 +22,19 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
 /**
- * A ShedLock provider that keeps the locks in a cell. The cell measures all times on its monotonic clocks, so these settings apply even if
- * this program dies or its wall clock changes:
+ * A ShedLock provider that keeps the locks in a cell. Every lock has its own session. The cell measures time on its own monotonic clocks,
+ * so ShedLock's two time limits apply even if this program dies or its wall clock changes:
  *
  * <ul>
- *   <li><b>lockAtMostFor</b>: every lock has its own session, whose lease is lockAtMostFor, capped at one day. A running program releases
- *       the lock on time. If the holder is paused, partitioned or dead, the lock stays held until the cell expires the lease. The expiry
- *       may be up to one second late, and a leader change can add up to 35 s.
- *   <li><b>lockAtLeastFor</b>: if a task unlocks early, the cell keeps the lock held until lockAtLeastFor has elapsed and then releases it,
- *       even if the program has ended by then.
- *   <li><b>extend</b>: extends the lease if the lock is still held; otherwise the lock stays lost. Beyond the first
- *       lockAtMostFor, the lock lasts only as long as this program runs and sends keep-alives.
+ *   <li><b>lockAtMostFor</b> is the lease of the lock's session, capped at one day. A running program releases the lock on time. If the
+ *       holder is paused, partitioned or dead, the lock stays held until the cell expires the lease. The expiry may be up to one second
+ *       late, and a leader change can add up to 35 s.
+ *   <li><b>lockAtLeastFor</b> delays the release. If a task unlocks early, the cell releases the lock once lockAtLeastFor has elapsed, even
+ *       if the program has ended by then.
  * </ul>
+ *
+ * <p>{@code extend} succeeds only if the lock is still held. An extended lock outlasts its original lockAtMostFor only as long as this
+ * program runs and sends keep-alives.
  *
  * <p>A paused task may resume after its lock has expired and passed to another task. To reject the paused task's writes, check the
  * fencing token: {@link FencedSimpleLock#token()}.
@@ -43,7 +44,8 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>Thread-safe, but not for event loops: the methods block for a few round trips, at most for the client's operation timeout.
  *
- * <p>A name may have up to 255 bytes. In the node's name, slashes, percent signs and control characters are percent-encoded.
+ * <p>A lock name may have up to 255 bytes. In the name of the lock's node, slashes, percent signs and control characters are
+ * percent-encoded.
  */
 public final class LockServiceLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = PlainLog.of(LockServiceLockProvider.class);
@@ -121,9 +123,10 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Releases the lock now, or at {@code releaseAtNanos} if that is later. Does not throw if the cell does not respond, because that could
-     * hide an exception thrown by the caller's task. The client retries the release. If no retry succeeds, the lock is freed when its lease
-     * expires.
+     * Releases the lock now, or at {@code releaseAtNanos} if that is later.
+     *
+     * <p>If the cell does not respond, this method logs a warning instead of throwing, so that it cannot mask an exception from the
+     * caller's task. The client retries the release in the background. At the latest, the lock is freed when its lease expires.
      */
     void unlock(TimedHold hold, long releaseAtNanos) {
         BlockingCall<Void> releasing = startOnLoop(() -> hold.release(releaseAtNanos));

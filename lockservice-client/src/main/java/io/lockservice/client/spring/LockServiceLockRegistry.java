@@ -14,14 +14,20 @@ import org.springframework.integration.util.CheckedCallable;
 
 /**
  * A lock registry for Spring Integration that keeps its locks in a cell. Use it for aggregators, {@code executeLocked}, and leader election
- * with {@code LockRegistryLeaderInitiator}. The initiator checks its lock at every heartbeat; this check sends no request to the cell.
+ * with {@code LockRegistryLeaderInitiator}.
  *
  * <p>The locks are {@link ThreadLocks} with a session of their own. {@link #close()} ends the session, as {@link ThreadLocks#close()} does.
  * Make {@code close()} the bean's destroy method. Thread-safe, but not for event loops.
  *
  * <p>For leader election, prefer the Spring Boot starter's election or {@code LeaderElection}. Spring's {@code LockRegistryLeaderInitiator}
- * notices a lost lock only at its next heartbeat, and unlocks before your tasks have ended. Also, the initiator's {@code stop()} and
- * {@code yield()} can leave the lock held if the session has been in jeopardy (its lease ran out without an answer from the cell).
+ * has these drawbacks:
+ *
+ * <ul>
+ *   <li>It notices a lost lock only when it checks the lock at its next heartbeat. That check sends no request to the cell.
+ *   <li>It unlocks before your tasks have ended.
+ *   <li>Its {@code stop()} and {@code yield()} can leave the lock held if the session has been in jeopardy, that is, if the lease ran out
+ *       without an answer from the cell.
+ * </ul>
  */
 public final class LockServiceLockRegistry implements ExpirableLockRegistry<ThreadLock>, AutoCloseable {
     private final ThreadLocks locks;
@@ -55,8 +61,8 @@ public final class LockServiceLockRegistry implements ExpirableLockRegistry<Thre
     }
 
     /**
-     * Runs {@code work} while holding the lock for this key. An exception from {@code work} is rethrown. If the lock was lost as well, that
-     * exception carries a suppressed exception that reports the loss.
+     * Runs {@code work} while holding the lock for this key. An exception from {@code work} is rethrown. If the lock was also lost, the
+     * loss is attached to that exception as a suppressed exception.
      */
     @Override
     public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> work)

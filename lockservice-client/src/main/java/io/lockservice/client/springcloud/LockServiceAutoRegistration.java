@@ -15,15 +15,15 @@ import org.springframework.context.event.EventListener;
  * Registers an application when its web server starts to listen, and deregisters it before the server stops. Follows Spring Cloud's
  * properties, events and lifecycle. A management server on a separate port is not registered.
  *
- * <p>Needs Spring Boot 4. Only the Spring Boot starter reports readiness and drains the instance automatically. Without the starter, the
- * application calls {@code LockServiceServiceRegistry.report} to say whether it is ready.
+ * <p>Needs Spring Boot 4. This class does not report readiness or drain the instance; lockservice's Spring Boot starter does both. An
+ * application without the starter reports its readiness by calling {@code LockServiceServiceRegistry.report}.
  */
 // This class uses deprecated methods of Spring Cloud, because there is no other way to pass the configuration or to
 // learn the port.
 @SuppressWarnings("deprecation")
 public final class LockServiceAutoRegistration extends AbstractAutoServiceRegistration<LockServiceRegistration> {
     private final AutoServiceRegistrationProperties properties;
-    private final IntFunction<LockServiceRegistration> instance;
+    private final IntFunction<LockServiceRegistration> instanceForPort;
     private @Nullable LockServiceRegistration registration;
 
     /**
@@ -39,7 +39,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
             IntFunction<LockServiceRegistration> instance) {
         super(context, registry, properties);
         this.properties = properties;
-        this.instance = instance;
+        this.instanceForPort = instance;
     }
 
     @Override
@@ -73,15 +73,15 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
     protected synchronized LockServiceRegistration getRegistration() {
         LockServiceRegistration known = registration;
         if (known == null) {
-            known = instance.apply(getPort().get());
+            known = instanceForPort.apply(getPort().get());
             registration = known;
         }
         return known;
     }
 
     /**
-     * Deregisters the application when its context closes, just before Spring stops the web server. Otherwise callers would still be sent
-     * to a closed port.
+     * Deregisters the application when its context closes. This happens just before Spring stops the web server, so that callers are not
+     * sent to a closed port.
      */
     @EventListener
     void onContextClosed(ContextClosedEvent event) {

@@ -13,9 +13,15 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  * call for a name queries the cell and waits. Later calls are lookups in memory, which never wait or fail, even while the
  * cell is unreachable.
  *
- * <p>Thread-safe. On an event loop, a call that needs to query the cell throws {@code IllegalStateException} instead of blocking. The query
- * is started anyway, so that a later call finds the result. If the cell cannot be queried or does not respond in time, the call throws a
- * {@link LockServiceException}. So an empty result always means that the service has no instances.
+ * <p>An empty result always means that the service has no instances. A call that needs an answer from the cell and cannot get one throws:
+ *
+ * <ul>
+ *   <li>{@link LockServiceException} if the query fails or times out.
+ *   <li>{@code IllegalStateException} if the caller is on an event loop, which must not block. {@link #getInstances} still starts the
+ *       query, so that a later call finds the result in the cache.
+ * </ul>
+ *
+ * <p>Thread-safe.
  */
 public final class LockServiceDiscoveryClient implements DiscoveryClient {
     private static final long DEFAULT_WAIT_MS = 5_000;

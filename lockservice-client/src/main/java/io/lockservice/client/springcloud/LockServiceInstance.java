@@ -12,9 +12,11 @@ import org.springframework.cloud.client.ServiceInstance;
 /**
  * A registered instance as Spring Cloud's {@link ServiceInstance}. Immutable.
  *
- * <p>The metadata also contain {@code weight}, which Spring Cloud's load balancer uses, and {@code tags}, joined with commas.
- * If the instance has metadata with these keys, they are not replaced. The scheme is the metadata's {@code scheme}. Without one
- * it is {@code https} if the metadata contain {@code secure=true}, otherwise {@code http}.
+ * <p>{@link #getMetadata} adds two keys to the instance's own metadata, unless those keys are already present: {@code weight}, which Spring
+ * Cloud's load balancer uses, and {@code tags}, a comma-separated list.
+ *
+ * <p>{@link #getScheme} returns the metadata entry {@code scheme}. The default is {@code https} if the metadata contain
+ * {@code secure=true}, and {@code http} otherwise.
  */
 public class LockServiceInstance implements ServiceInstance {
     private static final Pattern SCHEME = Pattern.compile("[a-z][a-z0-9+.-]*");

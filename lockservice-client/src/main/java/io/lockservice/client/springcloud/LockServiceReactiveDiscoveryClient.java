@@ -11,9 +11,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Reactive service discovery for Spring Cloud, from the cache that a {@link NameRegistry} keeps up to date. Never blocks, so it
- * can be used on every thread. Each subscription gets the instances known at that time. Only the first one for a name queries
- * the cell, and it fails if the cell cannot be queried.
+ * Reactive service discovery for Spring Cloud, from the cache that a {@link NameRegistry} keeps up to date. Never blocks, so it can be used
+ * on any thread. Each subscription gets the instances known at that time. Only the first subscription to a service queries the cell. If
+ * that query fails, so does the subscription.
  *
  * <p>Cached instances are emitted on the subscriber's thread. The result of a query is emitted on Reactor's parallel scheduler.
  */
@@ -68,8 +68,8 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
     }
 
     /**
-     * Queries the cell and emits the result on Reactor's parallel scheduler. The result passes through a worker thread first, so that a
-     * slow subscriber or a blocking scheduler cannot stall the client's event loop and delay keep-alives.
+     * Queries the cell and emits the result on Reactor's parallel scheduler. A worker thread hands the result to the scheduler, because a
+     * blocking scheduler or a slow subscriber must not stall the client's event loop, which sends the keep-alives.
      */
     private <T> Mono<T> queryCell(Supplier<Future<T>> query) {
         return Mono.fromCompletionStage(() -> query.get().toCompletionStage())

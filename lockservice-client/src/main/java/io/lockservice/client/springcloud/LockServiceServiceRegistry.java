@@ -19,11 +19,12 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
  * can start even while the cell is unreachable. Until an instance is deregistered, the registry registers it again whenever its entry in
  * the cell is lost.
  *
- * <p>An instance is up if both its operator ({@link #setStatus}) and its application ({@link #report}) say so. Spring's status {@code DOWN}
- * is stored in the cell as {@code down}, and {@code OUT_OF_SERVICE} as {@code draining}.
+ * <p>An instance's status has two sources: an operator sets it with {@link #setStatus}, and the application reports its readiness with
+ * {@link #report}. The instance is up only if both values are up. Spring's status {@code DOWN} is stored in the cell as {@code down}, and
+ * {@code OUT_OF_SERVICE} as {@code draining}.
  *
- * <p>Thread-safe. Methods that deregister an instance, or take it out of service, wait until the cell has done so, up to a time limit. On
- * an event loop they return at once. An unfinished change continues in the background.
+ * <p>Thread-safe. Methods that deregister an instance, or take it out of service, block until the cell confirms the change or a time limit
+ * expires. On an event loop, they do not block. If a method returns before the confirmation, the change continues in the background.
  */
 public final class LockServiceServiceRegistry implements ServiceRegistry<LockServiceRegistration> {
     /** The status of an instance that other programs can find. */
@@ -79,8 +80,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Creates a registry that waits at most 3 s for a deregistration. The caller remains responsible for closing
-     * {@code registry}.
+     * Creates a Spring Cloud service registry that waits at most 3 s for a deregistration. The caller remains responsible for
+     * closing {@code registry}.
      */
     public static LockServiceServiceRegistry of(NameRegistry registry) {
         return of(registry, DEFAULT_WAIT_MS);
@@ -140,8 +141,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /**
      * Reports the instance as draining, and waits until the cell has stored that status, up to a time limit.
      *
-     * @return whether other programs may have discovered the instance: true if it is registered and has been up at some point since its
-     *     registration
+     * @return true if the instance is registered and has been up at some point, which means that other programs may have discovered it
      */
     public boolean drain(LockServiceRegistration registration, String reason) {
         RegisteredInstance entry;
@@ -219,7 +219,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Returns the status as a {@code String}. An instance that should be {@code UP} is {@code DOWN} while it is not registered in the cell.
+     * Returns the status as a {@code String}. Returns {@code DOWN} instead of {@code UP} while the instance is not registered in the cell.
      */
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})

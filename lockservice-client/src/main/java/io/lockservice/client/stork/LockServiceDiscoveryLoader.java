@@ -19,18 +19,25 @@ import java.util.stream.Stream;
  *   <li>{@code service}: the name of the service in the cell; by default the same as in Stork;
  *   <li>{@code tag}: selects the instances with this tag;
  *   <li>{@code tags}: selects those with all of these tags, which are separated by commas;
- *   <li>{@code secure}: {@code true} to call all instances over TLS; otherwise the metadata of each instance decide, with
- *       {@code secure=true} or a {@code scheme} of {@code https} or {@code wss};
- *   <li>{@code urls}: the URLs of the cell's replicas, separated by commas. Without them, discovery uses the registry of a
- *       {@link LockServiceInfrastructure}, or else the system properties and variables of {@code LockService.connect()};
- *   <li>{@code client}: the client name of the registry, if {@code urls} is set;
- *   <li>{@code cell-id}: the id that the cell must have, if {@code urls} is set;
- *   <li>{@code authority}, {@code certificate}, {@code key} and {@code bearer-token-file}: files as in
- *       {@link io.lockservice.client.ClientOptions}, if {@code urls} is set.
+ *   <li>{@code secure}: {@code true} to call all instances over TLS. By default, TLS is used for instances whose metadata contain
+ *       {@code secure=true}, or a {@code scheme} of {@code https} or {@code wss};
+ *   <li>{@code urls}: the URLs of the cell's replicas, separated by commas. By default, discovery uses the registry of a
+ *       {@link LockServiceInfrastructure}. If there is none, it reads the same system properties and environment variables as
+ *       {@code LockService.connect()}.
  * </ul>
  *
- * <p>{@code ConfiguredRegistries.shutdown()} closes the clients that were created for {@code urls}. An instance's metadata become its
- * labels in Stork, and the metadata entry {@code path} becomes its path there.
+ * <p>These parameters apply only together with {@code urls}:
+ *
+ * <ul>
+ *   <li>{@code client}: the client name of the registry;
+ *   <li>{@code cell-id}: the id that the cell must have;
+ *   <li>{@code authority}, {@code certificate}, {@code key} and {@code bearer-token-file}: files as in
+ *       {@link io.lockservice.client.ClientOptions}.
+ * </ul>
+ *
+ * <p>{@code ConfiguredRegistries.shutdown()} closes the clients that were created for {@code urls}.
+ *
+ * <p>In Stork, an instance's metadata appear as its labels, and the metadata entry {@code path} as its path.
  */
 public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader {
     /** The value of {@code service-discovery.type} for this discovery. */
@@ -47,8 +54,8 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
     }
 
     /**
-     * Returns the type name under which Stork knows this loader. The shaded client appends {@code -shaded} if the unshaded client is also
-     * on the class path, because Stork does not start with two loaders of one type.
+     * Returns the type name under which Stork knows this loader. Stork refuses to start if two loaders have the same type. So if both the
+     * shaded and the unshaded client are on the class path, the shaded one appends {@code -shaded}.
      */
     static String loaderTypeName() {
         return Shading.isBesideOriginal(LockServiceDiscoveryLoader.class.getName()) ? TYPE + "-shaded" : TYPE;

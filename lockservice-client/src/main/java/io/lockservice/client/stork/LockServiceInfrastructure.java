@@ -29,8 +29,8 @@ public final class LockServiceInfrastructure implements StorkInfrastructure {
     }
 
     /**
-     * Combines this registry with another infrastructure, which provides everything else. The caller remains
-     * responsible for closing the registry.
+     * Returns an infrastructure that provides {@code registry} to Stork, and forwards all other requests to {@code delegate}. The caller
+     * remains responsible for closing the registry.
      */
     public static LockServiceInfrastructure of(NameRegistry registry, StorkInfrastructure delegate) {
         return new LockServiceInfrastructure(registry, delegate);

@@ -15,8 +15,8 @@ import java.util.Set;
  * <ul>
  *   <li>{@code instance}: the id of the instance, unique in its service; by default {@code address:port};
  *   <li>{@code urls} and the parameters for TLS and token files: as in {@link LockServiceDiscoveryLoader};
- *   <li>{@code client}: the client name, required if {@code urls} is set and not allowed otherwise. A restarted program can
- *       replace its own instances at once if the name is the same as before. Do not use the name in another program;
+ *   <li>{@code client}: the client name, required if {@code urls} is set and not allowed otherwise. Keep the name the same across restarts,
+ *       so that the program can replace its earlier registrations at once. No other program may use the name;
  *   <li>{@code enabled}: defined by Stork.
  * </ul>
  */
