@@ -56,7 +56,7 @@ public final class HeldLock implements AutoCloseable {
      * The request that releases the lock in the cell. Several holds can share one {@link SessionGrant}, and only the last to be released
      * sends this request. Null until then, and for the other holds.
      */
-    private @Nullable GivingBack release;
+    private @Nullable GivingBack releaseRequest;
 
     private Runnable onHoldEnded = () -> {};
 
@@ -106,8 +106,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Returns {@code isHeld}, and remembers whether the program was told that the lock is not held. {@link #close} throws only for a loss
-     * that the program has not noticed.
+     * Records the answer that the program is about to get on whether the lock is held, and returns that answer unchanged. After a "not
+     * held" answer, the program knows of the loss, so {@link #close} does not throw.
      */
     private boolean recordReportedHeldState(boolean isHeld) {
         wasToldNotHeld = !isHeld;
@@ -115,12 +115,12 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Whether the lock was released or lost, so that {@link #isHeld()} never becomes true again. While the session is only in jeopardy, the
-     * lock is not over.
+     * Whether the lock was released or lost for good, so that {@link #isHeld()} never becomes true again. A session that is only in
+     * jeopardy may still recover, so its locks do not count as lost yet.
      */
     public boolean isOver() {
-        // When returning true, record that the program knows the lock is gone, so that close() does not throw.
-        // Otherwise record nothing: the session may be in jeopardy, so "not over" does not imply "held".
+        // A true result tells the program that the lock is gone: record that, so that close() does not throw. A false
+        // result is not recorded as "held", because the session may be in jeopardy.
         return hasEnded() && !recordReportedHeldState(false);
     }
 
@@ -254,10 +254,18 @@ public final class HeldLock implements AutoCloseable {
      * Starts {@link #release}, and waits up to 10 s for it to complete. If called on an event loop, it starts the release and returns at
      * once.
      *
+     * <p>This method throws if the lock was lost without the program noticing. A loss counts as noticed in any of these cases:
+     *
+     * <ul>
+     *   <li>This object or {@link Session#isSafe} has reported the loss.
+     *   <li>The program has registered a listener on this lock or its session.
+     *   <li>The cell has rejected this lock's {@link #sequencer} in a call from this client.
+     * </ul>
+     *
+     * <p>Releasing the lock, or closing the session or client, does not count as a loss.
+     *
      * @throws LockServiceException with the code {@code lock-lost} if the lock was lost or its lease has run out, and the program has not
-     *     noticed. A loss counts as noticed in three cases: this object or {@link Session#isSafe} has reported it; the program has
-     *     registered a listener on this lock or its session; or the cell has rejected this lock's {@link #sequencer} in a call from this
-     *     client. Releasing the lock, or closing the session or client, does not count as a loss
+     *     noticed
      */
     @Override
     public void close() {
@@ -276,9 +284,9 @@ public final class HeldLock implements AutoCloseable {
      * Whether a loss of this lock counts as noticed by the program. {@link #close} throws only for a loss that the program has not noticed.
      */
     boolean countsLossAsNoticed() {
-        // The loss also counts as noticed if the cell refused a call that carried this lock's sequencer. Ignore
-        // refusals from more than one lease period before the loss, because they may be unrelated: when any condition
-        // of a transaction fails, the client records the sequencers in all of its conditions as refused.
+        // A loss also counts as noticed if the cell refused a call that carried this lock's sequencer. But a recorded
+        // refusal can be a false alarm: when one condition of a transaction fails, the client records the sequencers in
+        // all its conditions, even valid ones. So ignore refusals from more than one lease period before the loss.
         long noticedNanos = lossReason == null ? session.client().loop().nanoTime() : lostAtNanos;
         long earliestNanos = noticedNanos - TimeUnit.MILLISECONDS.toNanos(session.leaseMs());
         return isReleasedOrHasLossListener
@@ -288,15 +296,19 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Returns a {@code lock-lost} exception if the lock was lost or its lease has run out. Returns null if the lock is certainly held, or
-     * if the program began to release it before any loss. Also returns null if {@link #revoke} ended the hold because the client is
-     * closing.
+     * Returns a {@code lock-lost} exception if the lock was lost or its lease has run out. Returns null in these cases:
+     *
+     * <ul>
+     *   <li>The lock is certainly held.
+     *   <li>The program began to release the lock before any loss.
+     *   <li>{@link #revoke} ended the hold because the client is closing.
+     * </ul>
      */
     @Nullable
     LockServiceException lossExceptionOrNull() {
         boolean isHeldOrReleasing = ended || isReleaseInDoubt || session.state() == Session.State.SAFE;
-        // Read lossReason after ended. markLost writes them in the opposite order, so a concurrent loss is never
-        // mistaken for a release.
+        // The field "ended" must be read before "lossReason". markLost() writes them in the opposite order, so if a
+        // concurrent loss has ended the hold, its reason is visible here and the loss is not mistaken for a release.
         LockServiceException reason = lossReason;
         if (reason == null && isHeldOrReleasing) {
             return null;
@@ -313,8 +325,7 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Records that the grant is lost. The listeners are called later, by {@link #notifyLossListeners}, unless this hold was already
-     * released.
+     * Marks this hold as lost, unless it was already released. Does not call the listeners: {@link #notifyLossListeners} does that later.
      */
     void markLost(LockServiceException reason) {
         if (!ended) {
@@ -324,7 +335,7 @@ public final class HeldLock implements AutoCloseable {
             loss.happened(reason);
             processReleaseOrLoss(true);
         } else if (loss.isSo() && !isReleaseOrLossProcessed) {
-            // The hold was ended earlier by revoke().
+            // revoke() has already reported the loss to the program, but the observers and onHoldEnded have yet to run.
             processReleaseOrLoss(true);
         }
     }
@@ -338,20 +349,26 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Marks this hold as possibly released, just before the client sends a transaction that releases it. Returns whether the transaction
-     * must release the lock in the cell, which is the case if no other hold of the session shares the lock.
+     * Marks this hold as possibly released, because the client is about to send a transaction that releases it.
+     *
+     * @param settled completes when the transaction has been answered or can no longer be executed
+     * @return whether the transaction must release the lock in the cell; false if another hold of the session still shares the lock
      */
     boolean beginRelease(Future<Void> settled) {
         isReleaseInDoubt = true;
         return grant.beginRelease(settled);
     }
 
-    /** Ends this hold after the cell has executed the transaction that releases it. */
+    /**
+     * Ends this hold after the cell has executed the transaction that releases it.
+     *
+     * @param hadStep whether the transaction released the lock in the cell; this is the result of {@link #beginRelease}
+     */
     void finishRelease(boolean hadStep) {
         ended = true;
         if (!isReleaseOrLossProcessed) {
             processReleaseOrLoss(false);
-            release = grant.removeHolder(this, hadStep);
+            releaseRequest = grant.removeHolder(this, hadStep);
         }
     }
 
@@ -367,9 +384,9 @@ public final class HeldLock implements AutoCloseable {
     private Future<Void> releaseOnLoop(Function<GivingBack, Future<Void>> result) {
         if (!isReleaseOrLossProcessed) {
             processReleaseOrLoss(false);
-            release = grant.removeHolder(this, false);
+            releaseRequest = grant.removeHolder(this, false);
         }
-        return release == null ? Future.succeededFuture() : result.apply(release);
+        return releaseRequest == null ? Future.succeededFuture() : result.apply(releaseRequest);
     }
 
     private void processReleaseOrLoss(boolean isLost) {

@@ -70,8 +70,10 @@ public final class HeldLocks implements AutoCloseable {
     }
 
     /**
-     * Returns the exception that {@link #close} throws for the first lost lock. The result is empty if no lock is lost, or if the program
-     * has noticed at least one loss. One is enough: the program needs all the locks, so it already knows that it must stop its work.
+     * Returns the exception that {@link #close} throws for the first lost lock, or empty if no lock is lost.
+     *
+     * <p>The result is also empty if the program has noticed the loss of any of the locks. Since the program needs all of them, it then
+     * already knows that it must stop its work.
      */
     private Optional<LockServiceException> findUnnoticedLoss() {
         List<HeldLock> lost = all().stream()

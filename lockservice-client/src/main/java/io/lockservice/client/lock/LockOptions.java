@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param note up to 256 characters, shown to everybody who asks who holds the lock
  * @param create what to do if the node does not exist
  * @param lockDelayMs 0 to 60,000: how long nobody else gets the lock if this session expires while it holds the lock
- * @param reclaim the sequencer of a hold that was lost because its session expired; with it, the same client can get the lock
- *     back during the lock-delay. Null for none
+ * @param reclaim the sequencer of a lock that this client lost when its session expired, or null. It lets the client reacquire that lock
+ *     without waiting for the lock-delay to end
  * @param actor the name of the requesting thread or task, for deadlock detection: up to 64 visible ASCII characters. The cell reports a
  *     deadlock only if the same actor holds one lock while waiting for another. Within a session, all requests that leave this name empty
  *     count as one actor
@@ -39,8 +39,8 @@ public record LockOptions(
     private static final Pattern VALID_ACTOR = Pattern.compile("[\\x21-\\x7E]{0,64}");
 
     /**
-     * The placeholder that {@link #withOwnActor} stores in {@code actor}, the task's name for deadlock detection. Each lock request
-     * replaces the placeholder with a unique name. A separate flag would need a new record component, which would break this public API.
+     * A special value of {@code actor} (the task's name for deadlock detection) that means "generate a unique name for each request".
+     * {@link #withOwnActor} sets it. A separate flag would need a new record component, which would break this public API.
      */
     private static final String UNIQUE_ACTOR_PLACEHOLDER = "own-*";
 
@@ -72,12 +72,15 @@ public record LockOptions(
         this(mode, waitTime, note, create, lockDelayMs, reclaim, "");
     }
 
-    /** Returns the options for an exclusive lock. Waits for as long as the session lives. */
+    /** Returns the options for an exclusive lock. A request with these options waits for as long as the session lives. */
     public static LockOptions exclusive() {
         return EXCLUSIVE;
     }
 
-    /** Returns the options for a lock that is shared with other sessions. Waits for as long as the session lives. */
+    /**
+     * Returns the options for a lock that is shared with other sessions. A request with these options waits for as long as the session
+     * lives.
+     */
     public static LockOptions shared() {
         return EXCLUSIVE.withMode(LockMode.SHARED);
     }
@@ -114,8 +117,10 @@ public record LockOptions(
     }
 
     /**
-     * Returns a copy that can reacquire a lock during its lock-delay, after this client lost it through an expired session.
-     * {@code sequencer} is that of the lost lock. The client name and the mode must be the same as before.
+     * Returns a copy that lets this client reacquire a lost lock without waiting for the lock-delay to end. The lock must have been lost
+     * because its session expired, and the client name and the mode must be the same as before.
+     *
+     * @param sequencer the sequencer of the lost lock
      */
     public LockOptions reclaiming(String sequencer) {
         return new LockOptions(mode, waitTime, note, create, lockDelayMs, sequencer, actor);
@@ -127,10 +132,11 @@ public record LockOptions(
     }
 
     /**
-     * Returns a copy that gives each call a unique {@linkplain #withActor actor}, so that deadlock detection treats the calls as
-     * independent tasks. A request for a single lock is then never refused as a deadlock, and threads may share these options.
+     * Returns a copy that makes deadlock detection treat each call as an independent task, so threads may share the copy. A call for a
+     * single lock is never refused as a deadlock, because its task holds no other lock.
      *
-     * <p>{@link #actor()} of the copy is the placeholder {@code own-*}, which each call replaces with a unique name.
+     * <p>The copy's {@linkplain #withActor actor} (the task's name) is the placeholder {@code own-*}, which each call replaces with a
+     * unique name.
      */
     public LockOptions withOwnActor() {
         return withActor(UNIQUE_ACTOR_PLACEHOLDER);

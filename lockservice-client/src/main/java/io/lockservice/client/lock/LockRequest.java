@@ -29,14 +29,15 @@ import org.jspecify.annotations.Nullable;
  * <caption>States of a request</caption>
  * <tr><th>from</th><th>event</th><th>to</th></tr>
  * <tr><td>QUEUED_LOCALLY</td><td>earlier requests of the session for this name have ended</td><td>POLLING</td></tr>
- * <tr><td>QUEUED_LOCALLY</td><td>it can join an earlier shared hold of the session</td><td>DELIVERED</td></tr>
- * <tr><td>QUEUED_LOCALLY</td><td>cancelled, or its time is over</td><td>ENDED</td></tr>
- * <tr><td>POLLING</td><td>still queued; no answer; a temporary refusal; its queue entry was removed</td><td>POLLING</td></tr>
- * <tr><td>POLLING</td><td>granted, and the session is safe</td><td>DELIVERED</td></tr>
- * <tr><td>POLLING</td><td>granted in jeopardy</td><td>UNCONFIRMED</td></tr>
+ * <tr><td>QUEUED_LOCALLY</td><td>the request can join an earlier shared hold of the session</td><td>DELIVERED</td></tr>
+ * <tr><td>QUEUED_LOCALLY</td><td>the request is cancelled or times out</td><td>ENDED</td></tr>
+ * <tr><td>POLLING</td><td>a poll finds the request still queued, or its queue entry removed</td><td>POLLING</td></tr>
+ * <tr><td>POLLING</td><td>a poll gets no answer, or a temporary refusal</td><td>POLLING</td></tr>
+ * <tr><td>POLLING</td><td>the lock is granted while the session is safe</td><td>DELIVERED</td></tr>
+ * <tr><td>POLLING</td><td>the lock is granted while the session is in jeopardy</td><td>UNCONFIRMED</td></tr>
  * <tr><td>UNCONFIRMED</td><td>the session is safe again</td><td>DELIVERED</td></tr>
- * <tr><td>POLLING, UNCONFIRMED</td><td>cancelled, refused, or its time is over</td><td>WITHDRAWING</td></tr>
- * <tr><td>WITHDRAWING</td><td>the cell has no hold or queue entry for it, and no attempt is in flight</td><td>ENDED</td></tr>
+ * <tr><td>POLLING, UNCONFIRMED</td><td>the request is cancelled, is refused or times out</td><td>WITHDRAWING</td></tr>
+ * <tr><td>WITHDRAWING</td><td>the cell has no hold or queue entry for the request, and no attempt is in flight</td><td>ENDED</td></tr>
  * <tr><td>QUEUED_LOCALLY, POLLING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
  * </table>
  */
@@ -77,14 +78,14 @@ public final class LockRequest extends PendingLock {
     private int failedPollCount;
 
     /**
-     * Whether the current attempt is a try-lock instead of a long poll. If the client is at its limit of concurrent long polls, a new one
-     * would be delayed. So the request first sends a try-lock, which gets a free lock at once.
+     * Whether the current attempt is a try-lock instead of a long poll. A request starts with a try-lock if the client is at its limit of
+     * concurrent long polls. A long poll would have to wait for a slot even if the lock were free, whereas a try-lock is sent at once.
      */
     private boolean isTryingWithoutWait;
 
     /**
-     * Whether a session event that may mean the loss of this lock arrived during the request. Such an event can overtake the reply that
-     * grants the lock, so it is remembered until then.
+     * Whether the session has received an event during this request that suggests the lock was lost. Such an event can overtake the reply
+     * that grants the lock, so this flag remembers the event until the reply arrives.
      */
     private boolean mayBeLost;
 
@@ -103,8 +104,9 @@ public final class LockRequest extends PendingLock {
     /**
      * Stops waiting for the lock. Has no effect if the caller has already received the lock: use {@link HeldLock#release} in that case.
      *
-     * @return completes when the cell has removed the queue entry. If a delayed attempt to acquire the lock reaches the cell afterwards, it
-     *     is cancelled as well
+     * <p>The cancellation also covers an attempt to acquire the lock that is still in flight and reaches the cell later.
+     *
+     * @return completes when the cell has removed the queue entry
      */
     @Override
     public Future<Void> cancel() {
@@ -172,8 +174,8 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Logs a hint if the request still waits behind another request of its session, because the caller may be waiting for a lock that it
-     * holds itself. The client can detect that deadlock only if the requests name their thread or task with {@link LockOptions#withActor}.
+     * Logs a hint about a possible self-deadlock if this request is still queued behind another request of its session. The client cannot
+     * tell whether both come from the same thread or task, unless they identify it with {@link LockOptions#withActor}.
      */
     private void logLongLocalWait() {
         if (state == State.QUEUED_LOCALLY) {
@@ -249,7 +251,7 @@ public final class LockRequest extends PendingLock {
     private void deliverIfSafe() {
         SessionGrant ownGrant = grant;
         if (state == State.UNCONFIRMED && ownGrant != null && session.state() == Session.State.SAFE) {
-            share(ownGrant);
+            deliverHold(ownGrant);
             ownGrant.watch(mayBeLost);
             locks.queues().granted(name);
         }
@@ -258,7 +260,7 @@ public final class LockRequest extends PendingLock {
     /**
      * Gives the caller a new {@link HeldLock}. {@code source} is this request's own grant, or a shared lock that the session already holds.
      */
-    private void share(SessionGrant source) {
+    private void deliverHold(SessionGrant source) {
         stopWaiting(State.DELIVERED);
         HeldLock lock = source.addHolder(options.actor());
         withdrawn.tryComplete();
@@ -310,8 +312,8 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Fails the request, and removes any queue entry or hold that it has in the cell. The session's next request for this lock waits until
-     * that is done, because a delayed release could otherwise release that request's lock.
+     * Fails this request, and removes its queue entry or hold from the cell. The session's next request for the same lock waits for this
+     * cleanup, so that a late release cannot take the lock away from the new holder.
      */
     private void fail(Throwable cause) {
         if (state == State.DELIVERED || state == State.WITHDRAWING || state == State.ENDED) {
@@ -382,7 +384,7 @@ public final class LockRequest extends PendingLock {
 
         @Override
         public void share(SessionGrant source) {
-            LockRequest.this.share(source);
+            LockRequest.this.deliverHold(source);
         }
 
         @Override

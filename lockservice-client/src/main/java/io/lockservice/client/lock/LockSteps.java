@@ -10,21 +10,26 @@ import io.lockservice.client.txn.Transaction;
 import io.lockservice.client.txn.TransactionResult;
 
 /**
- * The steps of a {@link Transaction} that acquire and release locks. They need a session, and never wait for a holder. A lock may appear
- * once in {@code then} and once in {@code otherwise}, and must have the same kind of step in both. If not, the commit throws
- * {@link IllegalArgumentException}.
+ * The steps of a {@link Transaction} that acquire and release locks. They need a session, and never wait for a lock to become free. A step
+ * cannot set a note, a lock-delay or an actor (the task's name for deadlock detection): use {@code acquireAllAsync} for that.
  *
- * <p>Before sending anything, the client checks the steps of both branches against the session's other locks. The commit fails with
- * {@link io.lockservice.client.LockHeldException} if a step acquires a lock that the session already holds or is waiting for, unless the
- * step is a shared request that can join the session's shared hold at once. The commit fails with {@code not-held} if a step releases a
- * lock that is known to be released or lost.
+ * <p>Before sending anything, the client checks the steps of both branches, {@code then} and {@code otherwise}:
+ *
+ * <ul>
+ *   <li>A lock may appear at most once per branch. If it appears in both, the two steps must do the same thing. Breaking either rule makes
+ *       the commit throw {@link IllegalArgumentException}.
+ *   <li>If a step acquires a lock that the session already holds or is waiting for, the commit fails with
+ *       {@link io.lockservice.client.LockHeldException}. However, a shared request is allowed if it can join the session's shared hold at
+ *       once.
+ *   <li>If a step releases a lock that is known to be released or lost, the commit fails with {@code not-held}.
+ * </ul>
  *
  * <p>If the commit is cancelled after it was sent, or its outcome is unknown, the client releases every lock that a step names, and makes
- * sure that the cell does not execute the transaction later. The other steps may have been executed.
+ * sure that the cell does not execute the transaction later. The other steps, such as writes, may already have been executed.
  *
- * <p>All shared holders of a lock in one session use one grant from the cell. A step that only adds such a holder or removes one is not
- * sent to the cell. So it succeeds even if an operator has just released the lock by force. A step cannot set a note, a lock-delay or an
- * actor (the task's name for deadlock detection): use {@code acquireAllAsync} for that.
+ * <p>The cell grants a shared lock to a session only once, and the client keeps track of the holders within that session. A step that only
+ * adds or removes one of several such holders is not sent to the cell. It therefore succeeds even if an operator has just released the lock
+ * by force.
  */
 public final class LockSteps {
     private LockSteps() {}

@@ -8,20 +8,22 @@ import io.vertx.core.Future;
 
 /**
  * A read-write lock: it can be held by many readers or by one writer. {@link #read()} and {@link #write()} lock the same node, in shared
- * and in exclusive mode. The cell serves requests in order, so later readers do not overtake a waiting writer.
+ * and in exclusive mode. The cell serves requests in order, so later readers do not overtake a waiting writer. A held lock cannot change
+ * its mode: release it and acquire it again.
  *
- * <p>Readers in the same session can hold the lock concurrently. They share the session's grant, so they have the same token. A held lock
- * cannot change its mode: release it and acquire it again.
+ * <p>Readers in the same session can hold the lock concurrently. The cell grants the lock to their session only once, so they have the same
+ * token. A writer enters the cell's queue only when the readers of its own session have finished.
  *
- * <p>To detect a deadlock, the cell must know which thread or task, the <i>actor</i>, makes each request. {@link View#hold} and
- * {@link LockOptions#withActor} name the actor. Any other request is treated as a separate task that holds no other lock.
+ * <p>Deadlock detection needs to know which thread or task, the <i>actor</i>, makes each request. {@link View#hold} uses the calling thread
+ * as the actor, and {@link LockOptions#withActor} sets one explicitly. Detection has these limits:
  *
- * <p>If a task requests the write lock while it holds the read or write lock, it ends up waiting for itself. The new request fails with
- * {@code deadlock} only if it has no time limit and names the same actor as the request that acquired the lock.
- *
- * <p>Since the readers of a session share one grant, the cell knows only the actor of the first reader. So it misses a deadlock that
- * involves a later reader, and may report a false deadlock for the first reader. A writer enters the cell's queue only when the readers of
- * its own session have finished.
+ * <ul>
+ *   <li>A request without an actor is treated as a separate task that holds no other lock.
+ *   <li>A task that requests the write lock while holding the read or write lock waits for itself. This is reported as {@code deadlock}
+ *       only if both requests have the same actor and the second has no time limit.
+ *   <li>If a session has several readers, the cell knows only the first reader's actor. The cell therefore misses a deadlock that involves
+ *       a later reader, and may report a false deadlock for the first.
+ * </ul>
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class SharedLock {
@@ -147,7 +149,8 @@ public final class SharedLock {
         /**
          * Same as {@link #acquireAsync(LockOptions)}, but the request can be cancelled.
          *
-         * @throws LockServiceException {@code bad-name} or {@code wrong-cell}, which {@link #acquireAsync} reports in its future
+         * @throws LockServiceException with the code {@code bad-name} or {@code wrong-cell}. This method throws these errors directly,
+         *     whereas {@link #acquireAsync} returns a failed future
          */
         public LockRequest request(LockOptions options) {
             return locks.request(name, withModeAndActor(options));

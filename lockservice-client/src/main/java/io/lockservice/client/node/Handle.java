@@ -33,12 +33,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that a session has opened (Burrows, section 2.6). A handle belongs to this node only, not to a later node of the same name. Its
- * calls fail with {@code no-such-node} after the node was deleted, and with {@code permission-denied} if the handle was not opened in the
- * mode that the call needs. Thread-safe. Every call can be cancelled.
+ * A node that a session has opened (Burrows, section 2.6). A handle belongs to this node only, not to a later node of the same name.
+ * Thread-safe. Every call can be cancelled.
  *
- * <p>After a call has failed because the session has ended, all later calls fail too. So the end of a session never causes one call of a
- * sequence to be skipped while a later one succeeds.
+ * <p>A call fails in these cases, among others:
+ *
+ * <ul>
+ *   <li>The node was deleted: the error is {@code no-such-node}.
+ *   <li>The handle was not opened in the mode that the call needs: the error is {@code permission-denied}.
+ *   <li>The session has ended. Once a call has failed for this reason, all later calls fail too. The end of a session can thus cut a series
+ *       of writes short, but cannot leave a gap in the middle.
+ * </ul>
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would need a dependency on Error Prone.
 public final class Handle {
@@ -151,11 +156,13 @@ public final class Handle {
     }
 
     /**
-     * Acquires the node's lock for the session, and waits for it as long as the options {@code lock} allow. If the call is cancelled, the
-     * request leaves the lock's wait queue. The lock belongs to the session, and stays held after the handle is closed.
+     * Acquires the node's lock. The lock belongs to the session, and stays held after the handle is closed. If the call is cancelled, the
+     * request leaves the lock's wait queue.
      *
-     * <p>If this handle already has the lock in this mode, the result is the same {@link HeldLock} as before. While the session is in
-     * jeopardy, the call first waits until it is known whether the handle still has the lock, but no longer than {@code lock} allows.
+     * <p>If this handle already holds the lock in the requested mode, the result is the existing {@link HeldLock}. While the session is in
+     * jeopardy, the client cannot tell whether that hold is still valid, so the call first waits to find out.
+     *
+     * @param lock the options of the request. Their time limit covers both the wait for the lock and any wait for a session in jeopardy
      */
     public Pending<HeldLock> acquireAsync(LockOptions lock) {
         return startTrackedCall(() -> {
@@ -217,8 +224,8 @@ public final class Handle {
     }
 
     /**
-     * Makes the cell refuse every later change through this handle with {@code sequencer-invalid}, unless {@code sequencer} is
-     * valid when the change is made. Reads are not affected. Null removes the condition.
+     * Fences all later changes through this handle with {@code sequencer}. If the sequencer is not valid at the time of a change, the cell
+     * refuses that change with {@code sequencer-invalid}. Reads are not affected. Pass null to turn fencing off.
      */
     public void setSequencer(@Nullable String sequencer) {
         fencingSequencer = sequencer;
@@ -245,9 +252,10 @@ public final class Handle {
      * Closes the handle. Later calls fail with {@code handle-closed}. Calls in progress are not cancelled, but may fail because the handle
      * is closed. Locks stay held. An ephemeral node is deleted when nobody has it open any more.
      *
-     * <p>This method waits up to 10 s for the cell to confirm. On an event loop, the closing starts but this method does not wait.
+     * <p>This method waits up to 10 s for the cell to confirm. On an event loop, it starts closing the handle and returns at once.
      *
-     * @return never fails: closing is retried until the cell answers or the session has ended
+     * @return a future that completes when the cell has answered or the session has ended. It never fails, because the client retries until
+     *     then
      */
     public Future<Void> close() {
         markUnusable(
@@ -357,19 +365,19 @@ public final class Handle {
      */
     private final class Reacquisition {
         private final HeldLock earlierHold;
-        private final LockOptions lock;
+        private final LockOptions lockOptions;
         private final long startedAtNanos = loop.nanoTime();
         private final Promise<HeldLock> promise = Promise.promise();
         private Loop.@Nullable Timer waitTimer;
         private @Nullable Pending<HeldLock> request;
 
-        Reacquisition(HeldLock earlierHold, LockOptions lock) {
+        Reacquisition(HeldLock earlierHold, LockOptions lockOptions) {
             this.earlierHold = earlierHold;
-            this.lock = lock;
+            this.lockOptions = lockOptions;
         }
 
         Future<HeldLock> start() {
-            Duration wait = lock.waitTime();
+            Duration wait = lockOptions.waitTime();
             if (wait != null && session.state() != Session.State.SAFE) {
                 waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
             }
@@ -402,18 +410,18 @@ public final class Handle {
         }
 
         private LockOptions optionsWithRemainingWait() {
-            Duration wait = lock.waitTime();
+            Duration wait = lockOptions.waitTime();
             if (wait == null) {
-                return lock;
+                return lockOptions;
             }
             Duration left = wait.minusNanos(loop.nanoTime() - startedAtNanos);
-            return lock.waitAtMost(left.isNegative() ? Duration.ZERO : left);
+            return lockOptions.waitAtMost(left.isNegative() ? Duration.ZERO : left);
         }
 
         private void onWaitTimeout() {
             promise.tryFail(new LockHeldException(
-                    "after " + lock.waitTime() + " it is still unknown whether this handle has the lock of " + name
-                            + ": the session is in jeopardy",
+                    "after " + lockOptions.waitTime() + " it is still unknown whether this handle has the lock of "
+                            + name + ": the session is in jeopardy",
                     List.of(),
                     0));
         }

@@ -60,9 +60,8 @@ public final class Nodes {
 
     /** Returns the file API of {@code session}. Each call for the same session returns the same object. */
     public static Nodes of(Session session) {
-        // Get the OwnWrites, which keeps the session's own writes from leaving stale entries in the cache. A session
-        // with a cache has already registered an instance. For a session without a cache, create one, because the
-        // constructor needs it either way.
+        // OwnWrites keeps the session's own writes from leaving stale entries in the cache. Only a session with a cache
+        // has one already. The Nodes constructor always needs one, so create it if it is missing.
         OwnWrites ownWrites = session.recipe(OwnWrites.class, from -> new OwnWrites(from.cell()));
         return session.recipe(Nodes.class, from -> new Nodes(from, ownWrites));
     }
@@ -70,8 +69,10 @@ public final class Nodes {
     /**
      * Opens the node {@code name} (Burrows, section 2.6).
      *
-     * @return the handle. Fails with {@code no-such-node}, {@code node-exists} or {@code permission-denied}, depending on the options. If
-     *     the cell opens a handle for a call that was cancelled or got no answer, the client closes that handle
+     * <p>If the call is cancelled or gets no answer, the cell may still have opened a handle. The client closes such a handle
+     * automatically.
+     *
+     * @return the handle. Fails with {@code no-such-node}, {@code node-exists} or {@code permission-denied}, depending on the options
      */
     public Pending<Handle> open(String name, OpenOptions options) {
         return withParsedName(name, node -> {
@@ -205,8 +206,8 @@ public final class Nodes {
     }
 
     private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> converter) {
-        // Fast path: look in the cache without parsing the name. Cache keys have the cell's real name, so a name below
-        // /ls/local is found only by the second lookup.
+        // Fast path: look in the cache without parsing the name. This misses for a name under /ls/local, because cache
+        // keys contain the cell's real name. Parsing substitutes the real name, so look again afterwards.
         Seen known = reads.copy(name, part);
         if (known != null) {
             return convertCached(known, converter);
@@ -284,8 +285,8 @@ public final class Nodes {
         }
 
         /**
-         * Closes the handle that an unanswered open request may have created, because the program will never get that handle. Retries the
-         * request to learn the handle's id.
+         * Cleans up after an open request that got no answer. The cell may have created a handle that the program will never receive, so
+         * this method repeats the request to learn the handle's id, and then closes the handle.
          */
         private Future<?> closeIfOpened(ApiCall<NodeApi.OpenedHandle> open, OutcomeUnknownException unknown) {
             if (loop.elapsedNanos() - startedAtNanos >= Operation.REPEATABLE.toNanos()) {

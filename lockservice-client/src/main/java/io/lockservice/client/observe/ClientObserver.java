@@ -20,7 +20,11 @@ public interface ClientObserver {
         CANCELLED
     }
 
-    /** A session ended: this program closed it if {@code closedHere} is true, else it expired. */
+    /**
+     * A session ended.
+     *
+     * @param closedHere true if this program closed the session, false if the session expired
+     */
     default void sessionEnded(boolean closedHere) {}
 
     /**

@@ -4,20 +4,20 @@ import java.util.function.Consumer;
 
 /** The observers of a client. Thread-safe. */
 public final class Observers {
-    private final Listeners<ClientObserver> all = new Listeners<>("an observer of the client");
+    private final Listeners<ClientObserver> observers = new Listeners<>("an observer of the client");
 
     /** Adds an observer. */
     public void add(ClientObserver observer) {
-        all.add(observer);
+        observers.add(observer);
     }
 
     /** Removes an observer. */
     public void remove(ClientObserver observer) {
-        all.remove(observer);
+        observers.remove(observer);
     }
 
     /** Calls {@code what} with each observer, on the caller's thread. */
     public void tell(Consumer<ClientObserver> what) {
-        all.tellAll(what);
+        observers.tellAll(what);
     }
 }

@@ -30,8 +30,8 @@ public record Health(Status status, String reason) {
     }
 
     /**
-     * Shortens the reason and replaces invalid characters. The cell refuses a health report with an invalid reason, so a failing instance
-     * would otherwise keep getting traffic.
+     * Truncates the reason and replaces invalid characters, so that the cell does not refuse a health report because of its text. If the
+     * report of a failure were refused, the instance would keep getting traffic.
      */
     public Health {
         reason = status == Status.UP ? "" : sanitize(reason);

@@ -203,8 +203,8 @@ public final class LockServiceCell implements AutoCloseable {
     private void runCellChecksAfterFault() {
         if (hadFaultSinceCheck) {
             hadFaultSinceCheck = false;
-            // Pass the clients to each CellCheck only if a majority is running and no replica is paused. Otherwise a
-            // healthy client may still be waiting for a reply.
+            // Leave the clients out of the checks if the cell has no majority or a replica is paused. In those cases,
+            // even a healthy client may still be waiting for a reply, and would look stuck.
             boolean isServing = replicas.isMajorityRunning()
                     && servers().size() == running().size();
             ServiceLoader.load(CellCheck.class)
@@ -290,11 +290,12 @@ public final class LockServiceCell implements AutoCloseable {
 
     /**
      * Expires a session as if its lease had run out: its locks become free after their lock-delays, its ephemeral nodes are deleted, and
-     * there is a {@code session-expired} event. Returns when the cell has expired the session. If the client can reach the cell, it has
-     * also learned of the expiry by then.
+     * there is a {@code session-expired} event. Returns when the cell has expired the session. A client that can reach the cell has also
+     * learned of the expiry by then.
      *
-     * <p>Since the lease has not really run out, the client briefly considers the expired session safe, which never happens with a real
-     * expiry. If your test needs the client to notice first, use {@link #partition} or {@link #pause} and wait for the lease to end.
+     * <p>In a real expiry, the client stops considering the session safe before the cell expires it. With this method the order is
+     * reversed, because the lease has not really run out: the client briefly considers an expired session safe. If your test depends on the
+     * real order, use {@link #partition} or {@link #pause} and wait for the lease to end.
      */
     public void expire(Session session) {
         replicas.expire(session.id());
@@ -317,11 +318,11 @@ public final class LockServiceCell implements AutoCloseable {
         }
         // The session is still alive. Ask again, because a leader change may have lost the request to expire it.
         replicas.expire(session);
-        sleep();
+        sleepBetweenPolls();
         return null;
     }
 
-    private static void sleep() {
+    private static void sleepBetweenPolls() {
         try {
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         } catch (InterruptedException e) {

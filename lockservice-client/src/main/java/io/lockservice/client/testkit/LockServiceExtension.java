@@ -21,21 +21,25 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Provides parameters for tests, test constructors and lifecycle methods: a {@link LockServiceCell}, a {@link LockServiceClient} connected
- * to it, and a {@link Session} of that client. It leaves a parameter with an annotation such as {@code @Autowired} or {@code @Mock} to the
- * extension of that annotation.
+ * to it, and a {@link Session} of that client. Parameters with an annotation such as {@code @Autowired} or {@code @Mock} are left to other
+ * extensions.
  *
- * <p>The cell starts when the first such parameter is needed. It is shared by all tests of the class and its nested classes, unless
- * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. But if the cell is
- * shared, and a constructor or a {@code BeforeAll} method takes a client or session, all tests of the class share that client and session.
+ * <p>The cell starts when a parameter first needs it. Tests share these objects as follows:
  *
- * <p>A shared cell is repaired after every test; see {@link LockServiceCell#repair()}.
+ * <ul>
+ *   <li>All tests of a class and its nested classes share one cell, unless {@link LockServiceTest#cellPerTest()} is set. A shared cell is
+ *       {@linkplain LockServiceCell#repair() repaired} after every test.
+ *   <li>Each test normally gets its own client and session, which are closed when the test ends.
+ *   <li>If a constructor or a {@code BeforeAll} method takes a client or session of a shared cell, all tests of the class share that client
+ *       and session.
+ * </ul>
  *
- * <p>With the Spring Boot starter, the cell of a Spring test belongs to its application context, and the beans use it.
+ * <p>In a Spring test that uses the Spring Boot starter, the cell belongs to the application context, and the beans use the same cell.
  */
 public final class LockServiceExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
     /**
-     * The annotations that do not stop this extension from providing a parameter. It normally leaves annotated parameters to other
-     * extensions. Annotations are matched by simple name, because many libraries define their own versions.
+     * The parameter annotations that this extension ignores. Any other annotation normally means that another extension provides the
+     * parameter. Annotations are matched by simple name, because many libraries define their own versions.
      */
     private static final Set<String> IGNORED_ANNOTATIONS =
             Set.of("Deprecated", "NonNull", "Nonnull", "NotNull", "Nullable");
@@ -47,8 +51,8 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
     private static final Set<String> INJECTION_ANNOTATIONS = Set.of("Autowired", "Inject");
 
     /**
-     * The name of the starter's class that provides parameters in Spring tests. It is a {@link ParameterResolver}, and a {@link Predicate}
-     * that says which tests it serves.
+     * The name of the Spring Boot starter's {@link ParameterResolver}, which provides the parameters of Spring tests. That class also
+     * implements {@link Predicate}, to tell whether it handles a given test.
      */
     private static final String SPRING_RESOLVER_CLASS = "io.lockservice.spring.boot.testing.SpringTestParameters";
 

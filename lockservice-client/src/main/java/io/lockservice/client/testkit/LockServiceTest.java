@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Provides a cell to a test class or a test method. An annotated method gets a cell of its own. {@link LockServiceExtension} lists the
  * parameters that tests can have.
  *
- * <p>The annotation also takes effect on a superclass, an interface, an enclosing class, or an annotation of your own. The one nearest to
- * the test decides.
+ * <p>You can also put this annotation on a superclass, an interface, an enclosing class, or an annotation of your own. If it appears in
+ * several of these places, the one nearest to the test takes precedence.
  */
 @Documented
 @Inherited
@@ -31,11 +31,13 @@ public @interface LockServiceTest {
     boolean secured() default false;
 
     /**
-     * Whether every test gets a cell of its own. If false, all tests of the class share one cell, including its files and locks. Any faults
-     * that a test has injected are repaired after that test.
+     * Whether every test gets a cell of its own.
      *
-     * <p>With a cell per test, {@code BeforeAll} and {@code AfterAll} methods get a separate cell. A constructor gets the same cell as the
-     * test method only with JUnit 5.12 or later and the {@code PER_METHOD} lifecycle.
+     * <p>If false, all tests of the class share one cell, including its files and locks. Any faults that a test has injected are repaired
+     * after that test.
+     *
+     * <p>If true, {@code BeforeAll} and {@code AfterAll} methods get a cell that is separate from those of the tests. The test class's
+     * constructor gets the same cell as the test method only with JUnit 5.12 or later and the {@code PER_METHOD} lifecycle.
      */
     boolean cellPerTest() default false;
 }

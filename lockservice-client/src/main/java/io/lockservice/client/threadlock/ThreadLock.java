@@ -18,24 +18,38 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock of the cell as a {@link Lock} of the JDK. It is reentrant, and only one thread in all programs holds it at a time.
- * Locking it again does not involve the cell.
+ * A distributed lock that implements the JDK's {@link Lock}. Only one thread across all programs holds it at a time. It is reentrant, and a
+ * reentrant call does not involve the cell.
  *
- * <p>While the session is in jeopardy (its lease has run out without a reply from the cell), the client cannot tell whether the lock is
- * still held. A reentrant call then waits, up to its timeout, for the session to recover or expire; {@link #tryLock()} returns false at
- * once. If such a call gives up, the thread must still {@link #unlock()} its earlier hold.
+ * <p><b>If the session is in jeopardy</b> (its lease has run out without a reply from the cell), the client cannot tell whether the lock is
+ * still held. This affects reentrant calls:
  *
- * <p>If the lock was lost, the next call by the thread that held it resets the hold count to zero and reports the loss: {@link #tryLock()}
- * returns false, {@link #lock()} and {@link #unlock()} throw {@link LostLockException}. Other threads need not wait for that call, and may
- * already have the lock.
+ * <ul>
+ *   <li>{@link #tryLock()} returns false at once.
+ *   <li>The other locking methods wait for the session to recover or expire, up to their timeout if they have one.
+ *   <li>If a reentrant call gives up, the thread must still {@link #unlock()} its earlier hold.
+ * </ul>
  *
- * <p>If the cell refuses a request, the methods throw a {@link LockServiceException} and the lock is not held.
+ * <p><b>If the lock is lost</b>, other threads can acquire it before the former holder notices. The former holder's next call resets the
+ * hold count to zero and reports the loss:
  *
- * <p>If the cell does not answer, {@link #lock()} and {@link #lockInterruptibly()} throw a {@code LockServiceException} after the client's
- * operation timeout, unless the thread is already in the lock's wait queue, where it keeps waiting. {@code tryLock} returns false instead
- * of throwing: after its timeout (at least 100 ms), or after 3 s if it has no positive timeout.
+ * <ul>
+ *   <li>{@link #tryLock()} returns false.
+ *   <li>{@link #lock()} and {@link #unlock()} throw {@link LostLockException}.
+ * </ul>
  *
- * <p>If a thread dies without unlocking, its lock stays held until the session ends or an operator releases it.
+ * <p><b>If the cell refuses a request</b>, the method throws a {@link LockServiceException} and the lock is not held.
+ *
+ * <p><b>If the cell does not answer</b>, the outcome depends on the method:
+ *
+ * <ul>
+ *   <li>{@link #lock()} and {@link #lockInterruptibly()} keep waiting if the thread is already in the lock's wait queue. Otherwise they
+ *       throw a {@code LockServiceException} after the client's operation timeout.
+ *   <li>{@code tryLock} with a positive timeout returns false after that timeout, but waits at least 100 ms.
+ *   <li>Any other {@code tryLock} call returns false after 3 s.
+ * </ul>
+ *
+ * <p><b>If a thread dies without unlocking</b>, the lock stays held until the session ends or an operator releases the lock.
  */
 public final class ThreadLock implements Lock {
     private static final System.Logger LOG = PlainLog.of(ThreadLock.class);
@@ -56,10 +70,14 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Returns the fencing token for writes under the lock; empty unless the lock is certainly held.
+     * Returns the fencing token for writes under the lock; empty unless the lock is certainly held. Whose token is returned depends on the
+     * calling thread:
      *
-     * <p>A thread that has locked this lock only ever gets the token of its own hold. Any other thread gets the token of whichever thread
-     * of this program holds the lock.
+     * <ul>
+     *   <li>A thread that has acquired the lock gets its own token. If it has lost the lock, it gets an empty result, not the next holder's
+     *       token.
+     *   <li>Any other thread gets the token of whichever thread of this program holds the lock.
+     * </ul>
      */
     public OptionalLong token() {
         HeldLock current = findHeldLock();
@@ -67,11 +85,12 @@ public final class ThreadLock implements Lock {
     }
 
     /**
-     * Whether the calling thread has locked this lock, and has neither unlocked nor lost it. Sends nothing.
+     * Whether the calling thread has acquired this lock, and has neither unlocked nor lost it. Does not contact the cell.
      *
      * <p>The result stays true while the session is in jeopardy (its lease has run out, but it may yet recover), because the thread still
-     * has to unlock. {@link #token()} tells whether the lock is certainly held. Once this method has returned false for a lost lock, the
-     * thread need not unlock, and can lock again.
+     * has to unlock. To find out whether the lock is certainly held, use {@link #token()}.
+     *
+     * <p>If the lock is lost, the result is false. A thread that has seen this result need not unlock, and can acquire the lock again.
      */
     public boolean isHeldByCurrentThread() {
         Hold hold = locks.holds().get(locks, name);
@@ -153,8 +172,8 @@ public final class ThreadLock implements Lock {
      * Decrements the hold count. The outermost call releases the lock, and waits up to 3 s for the cell to confirm. This method returns
      * normally even without a confirmation: the client retries the release, and the lock becomes free no later than the end of the lease.
      *
-     * <p>If this method throws in a {@code finally} block, its exception hides any exception from the {@code try} block. Use {@link #held}
-     * to avoid that.
+     * <p>If this method throws in a {@code finally} block, its exception hides any exception from the {@code try} block. To keep both
+     * exceptions, use try-with-resources with {@link #held} instead.
      *
      * @throws LostLockException if the lock was lost, or may have been lost
      */
@@ -168,8 +187,8 @@ public final class ThreadLock implements Lock {
         boolean isHeld = hold.lock.isHeld();
         endHold(hold);
         if (!isHeld) {
-            // Release the lock anyway. If the session recovers, it would otherwise keep a lock that no thread will ever
-            // unlock.
+            // Release the lock even though it may be lost. The session may still recover, and must not be left with a
+            // lock that no thread will ever unlock.
             hold.lock.giveUp();
             throw new LostLockException(name);
         }

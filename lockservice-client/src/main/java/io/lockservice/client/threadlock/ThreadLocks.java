@@ -63,8 +63,8 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * Forgets locks that nobody has used for {@code ageMs}, except those that are held. A forgotten {@link ThreadLock} still works: it
-     * shares its state with the object that {@link #lock} creates later for the same name.
+     * Evicts the cached {@link ThreadLock} objects that are not held and have not been used for {@code ageMs}. An evicted object still
+     * works: if {@link #lock} later creates a new one for the same name, the two share their state.
      */
     public void forgetUnused(long ageMs) {
         long sinceNanos = nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs);
@@ -72,11 +72,17 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * Closes this object, so that no lock can be acquired any more. If the session was passed in, locks stay held until they are unlocked.
+     * Closes this object, so that no more locks can be acquired.
      *
-     * <p>If this object has its own session, other threads that hold a lock are told that it is lost, and must unlock within the client's
-     * operation timeout. Then the session is closed, which releases its locks and makes waiting threads fail. If a thread does not unlock
-     * in time, the session is left to expire instead.
+     * <p>If the session was passed in, nothing else happens: locks stay held until they are unlocked.
+     *
+     * <p>If this object has its own session, it shuts the session down:
+     *
+     * <ul>
+     *   <li>Other threads that hold a lock are told that their lock is lost. They must unlock within the client's operation timeout.
+     *   <li>If they all unlock in time, the session is closed, which releases its locks and makes waiting threads fail.
+     *   <li>If any of them does not, the session is left to expire.
+     * </ul>
      *
      * <p>This method waits up to 10 s for the shutdown to complete. On an event loop, it starts the shutdown and returns at once.
      */

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param status the HTTP status
  * @param headers with case-insensitive names
  * @param body empty if there was none
- * @param isWhole whether the body is known to be complete. True over a WebSocket channel; a plain HTTP response may be truncated
+ * @param isWhole whether the body is known to be complete. True if the response came over a WebSocket channel; false for plain HTTP, where
+ *     the body may have been truncated
  */
 public record Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
     private static final int FIRST_ERROR_STATUS = 400;

@@ -21,7 +21,7 @@ public final class Guard {
         return new Guard(JsonObject.of("name", name, "exists", false));
     }
 
-    /** Holds if the node was neither written nor created again since it had this stat. */
+    /** Holds if the node has not been written, deleted or recreated since {@code stat} was read. */
     public static Guard unchanged(Stat stat) {
         return version(stat.name(), stat.instance(), stat.contentGeneration());
     }
@@ -63,9 +63,16 @@ public final class Guard {
     }
 
     /**
-     * Keeps the transactions of a session in order when several are in flight at once. The cell keeps a sequence number for each session,
-     * its <i>turn</i>, which starts at 0. The guard holds if {@code from <= turn < next}. If all guards hold, the turn becomes
-     * {@code next}, even if a step fails.
+     * Returns a guard that keeps the transactions of a session in order when several are in flight at once. The cell stores a sequence
+     * number for each session, its <i>turn</i>, which starts at 0.
+     *
+     * <ul>
+     *   <li>The guard holds if {@code from <= turn < next}.
+     *   <li>If all guards of the transaction hold, the turn becomes {@code next}, even if a step fails.
+     * </ul>
+     *
+     * <p>For example, give a session's first transaction {@code turn(0, 1)} and its second {@code turn(1, 2)}. If the second overtakes the
+     * first, its guard fails.
      */
     public static Guard turn(long from, long next) {
         return new Guard(JsonObject.of("from", from, "turn", next));

@@ -32,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  *         .await();
  * }</pre>
  *
- * <p>A transaction has at most 128 guards and steps. It is immutable, so each method returns a new one, and it can be committed
- * any number of times.
- *
- * <p>By default a transaction is limited to about 1 MiB. Only a step that acquires a lock creates missing directories. The caches of
- * sessions see a transaction's writes, even if it is committed without a session.
+ * <ul>
+ *   <li>A transaction is immutable, so each method returns a new one. It can be committed any number of times.
+ *   <li>A transaction is limited to 128 guards and steps and, by default, to about 1 MiB.
+ *   <li>Steps do not create missing parent directories, except for steps that acquire a lock.
+ *   <li>Sessions with a cache see a transaction's writes, even if the transaction is committed without a session.
+ * </ul>
  */
 public final class Transaction {
     private final List<Guard> guards;
@@ -111,8 +112,8 @@ public final class Transaction {
     }
 
     /**
-     * Executes the transaction without a session. Locks, ephemeral files and {@linkplain Guard#turn(long, long) turn guards} then fail with
-     * {@code session-required}.
+     * Executes the transaction without a session. Fails with {@code session-required} if the transaction uses a lock step, creates an
+     * ephemeral file, or has a {@linkplain Guard#turn(long, long) guard that orders a session's transactions}.
      *
      * @return the result, even if a guard did not hold. Fails as {@link LockServiceClient#execute} does
      */
@@ -136,8 +137,11 @@ public final class Transaction {
     }
 
     /**
-     * If a guard has failed, records the sequencers of all {@link Guard#held} guards as refused, since the cell does not say which guard it
-     * was. A failed guard already tells the program that its lock may be lost, so {@code HeldLock.close} need not throw for that loss.
+     * Records the sequencers of the {@link Guard#held} guards as refused if any guard has failed. All of them are recorded, because the
+     * cell does not say which guard failed.
+     *
+     * <p>{@code HeldLock.close} does not throw for a lost lock whose sequencer was recorded here, since the failed guard has already warned
+     * the program of the loss.
      */
     private TransactionResult recordRefusedSequencers(TransactionResult result, LockServiceClient client) {
         if (!result.succeeded()) {

@@ -46,7 +46,7 @@ public final class TransactionResult {
      *
      * @throws IllegalArgumentException if the step is not in the list that was executed
      */
-    @SuppressWarnings({"unchecked", "NullAway"}) // A Step<T> is stored with a T, which is null only for Void.
+    @SuppressWarnings({"unchecked", "NullAway"}) // The result of a Step<T> is a T, and is null only if T is Void.
     public <T> T get(Step<T> step) {
         if (!results.containsKey(step)) {
             throw new IllegalArgumentException("this step was not executed, because it is not in "

@@ -17,16 +17,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A verticle that runs on only one instance of an application at a time, with or without clustered Vert.x. It runs on the instance that
- * leads the election for a node (see section 2.1 of Burrows's Chubby paper).
+ * A verticle that runs on only one instance of an application at a time, with or without clustered Vert.x. The instances elect a leader by
+ * competing for the lock of a node (see section 2.1 of Burrows's Chubby paper), and the leader runs the verticle.
  *
- * <p>The verticle is deployed when this instance is elected and undeployed when the leadership ends. It is undeployed before the lock is
- * released, so the next instance deploys its verticle only after this one has stopped. If the lease is not renewed, the undeployment begins
- * one {@linkplain ElectionOptions#stopMarginMs stop margin} before the lease ends. A paused program may still stop too late, so send the
- * leadership's fencing token with everything the verticle writes. If a deployment fails, this instance gives up the leadership and tries
- * again after increasing pauses.
+ * <ul>
+ *   <li>When this instance is elected, it deploys the verticle. If the deployment fails, the instance gives up the leadership and tries
+ *       again with increasing backoff.
+ *   <li>When the leadership ends, this instance first undeploys the verticle and then releases the lock. So the next leader's verticle
+ *       starts only after this one has stopped.
+ *   <li>If the session's lease is not renewed, undeployment begins before the lease ends. {@link ElectionOptions#stopMarginMs} determines
+ *       how long before.
+ *   <li>When the verticle's Vert.x is closed, this instance leaves the election gracefully.
+ * </ul>
  *
- * <p>When the given Vert.x is closed, this instance leaves the election in an orderly way.
+ * <p>If the process is paused, the verticle may still stop too late. So send the leadership's fencing token with everything the verticle
+ * writes.
  *
  * <p>All methods are thread-safe and never block. Vert.x calls the verticle's own methods as usual.
  */
@@ -116,8 +121,8 @@ public final class ElectedVerticle {
     /**
      * Ends the candidacy. Completes when the verticle has stopped here and the lock is released. Further calls have no effect.
      *
-     * <p>If the client runs on the same Vert.x, call this before you close Vert.x. Otherwise the next instance has to wait until this one's
-     * lease has expired.
+     * <p>If the {@link LockServiceClient} and the verticle run on the same Vert.x, call this method before you close Vert.x. Otherwise the
+     * client cannot release the lock, and the next leader has to wait for this instance's lease to expire.
      */
     public Future<Void> undeploy() {
         return election.shutdown().transform(down -> {
@@ -129,8 +134,8 @@ public final class ElectedVerticle {
     }
 
     /**
-     * Ends the candidacy when Vert.x is closed. The wait for the verticle to stop has no limit. The wait for the cell ends after 5 s,
-     * because the cell may be unreachable or the client closed.
+     * Leaves the election as part of closing Vert.x. The returned future waits for the verticle to stop, however long that takes. It waits
+     * at most 5 s for the cell to confirm, because the cell may be unreachable or the client may already be closed.
      */
     private Future<Void> endCandidacy(Vertx closing) {
         deployments.abandonDeployment();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The name of a service as a Vert.x address: {@code http.request(ServiceAddress.of("web").request())}.
  *
- * <p>This record implements {@link SocketAddress} so that you can also pass it to {@code RequestOptions.setServer}. Since version 5.1,
- * Vert.x sends a {@code Host} header only for that type of address, and most servers refuse a request without the header.
+ * <p>You can also pass this record directly to {@code RequestOptions.setServer}. It implements {@link SocketAddress} so that such a request
+ * gets a {@code Host} header, which most servers require. Vert.x 5.1 and later omit the header for other types of address.
  *
  * @param service the name of the service
  * @param tag selects the instances with this tag; null selects all
@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServiceAddress(String service, @Nullable String tag, List<String> moreTags) implements SocketAddress {
     /**
-     * Whether {@link #host} must return the service's name, as Vert.x 5.1 and later require. Vert.x 5.0 fills in the {@code Host} header
-     * itself if the address has no host. The class {@code HttpClientConfig} exists only since 5.1, so its presence reveals the version.
+     * Whether {@link #host} must return the service's name, which is the case with Vert.x 5.1 and later. With Vert.x 5.0, the method
+     * returns null, and Vert.x fills in the {@code Host} header itself.
+     *
+     * <p>The version is detected by looking for the class {@code HttpClientConfig}, which was added in 5.1.
      */
     private static final boolean VERTX_NEEDS_HOST_NAME =
             RequestOptions.class.getResource("HttpClientConfig.class") != null;
@@ -54,10 +56,14 @@ public record ServiceAddress(String service, @Nullable String tag, List<String> 
     }
 
     /**
-     * Returns options for a request to this address, with the name of the service as the header {@code Host}.
+     * Returns options for a request to this address. With these options:
      *
-     * <p>TLS then checks an instance's certificate against the instance's own address, not the service's name. If you pass this record to
-     * {@code setServer} yourself, the header and the check depend on the version of Vert.x.
+     * <ul>
+     *   <li>The {@code Host} header is the service's name.
+     *   <li>TLS checks an instance's certificate against the instance's own address, not against the service's name.
+     * </ul>
+     *
+     * <p>If you instead pass this record directly to {@code RequestOptions.setServer}, both behaviors depend on the version of Vert.x.
      */
     public RequestOptions request() {
         return new RequestOptions().setServer(new WithoutHost(this)).putHeader(HttpHeaders.HOST, service);

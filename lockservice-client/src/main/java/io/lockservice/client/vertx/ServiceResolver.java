@@ -73,8 +73,8 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
         }
 
         /**
-         * Returns the servers to balance over, which Vert.x calls an endpoint. It is rebuilt only when the instances change, because that
-         * resets the load balancer's state.
+         * Returns the servers to balance over, which Vert.x calls an endpoint. Building a new endpoint resets the load balancer's state, so
+         * the last one is reused until the service's instances change.
          */
         E endpoint() {
             List<ServiceInstance> currentInstances = service.instances();

@@ -5,7 +5,10 @@ package io.lockservice.client.watch;
  * closed.
  */
 public interface OutageListener {
-    /** Called each time a request for changes fails, so changes may arrive late. A single failure is normal when a replica stops. */
+    /**
+     * Reports that a request for changes has failed, which means that changes may arrive late. Every failure is reported, and a single one
+     * is normal when a replica stops.
+     */
     default void interrupted(Throwable failure) {}
 
     /** The cell answers again after {@link #interrupted}. */

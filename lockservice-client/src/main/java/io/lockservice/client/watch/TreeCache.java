@@ -28,25 +28,38 @@ import org.jspecify.annotations.Nullable;
  * A local copy of a file, or of a directory with everything below it, like Curator's {@code CuratorCache}. It needs no session, and never
  * delays a writer. Thread-safe, and no method waits for the cell.
  *
- * <p>The copy is always a consistent snapshot of one revision, so the changes of a transaction appear together. It may skip revisions.
- * While the cell cannot be reached, it keeps its last state. If events are lost, it loads the tree again and reports the differences.
+ * <p><b>Contents.</b> The copy is always a consistent snapshot of one revision, so the changes of a transaction appear together. It may
+ * skip revisions.
  *
- * <p>If the given root begins with {@code /ls/local}, so do all names in the copy. A directory has empty content. A node's stat is not
- * updated by the events of its children, so {@code childCount} and {@code childGeneration} may be outdated.
+ * <ul>
+ *   <li>If the given root begins with {@code /ls/local}, so do all names in the copy.
+ *   <li>A directory has empty content.
+ *   <li>A node's stat is not updated when its children change, so {@code childCount} and {@code childGeneration} may be outdated.
+ *   <li>Nodes that the client has no permission to read are left out, along with their descendants.
+ * </ul>
  *
- * <p>A reload needs heap for both the old and the new tree. Updates stall while files change faster than the client can read them: the cell
- * sends only a file's latest content, so the client cannot assemble a consistent snapshot until it catches up. The copy leaves out nodes
- * that the client may not read, and their descendants. If the client may no longer read the root, the copy keeps its last state, and
- * listeners get {@code interrupted}.
+ * <p><b>Reloads.</b> If events are lost, the client reloads the whole tree and reports the differences. It also reloads periodically,
+ * because it gets no event for some ACL changes.
  *
- * <p>The copy also reloads every minute, because the client gets no event for some changes of ACLs. Updates wait during a reload. A large
- * tree is reloaded less often, to keep the average at 10 kB/s or less: 100,000 small files reload only about every 70 minutes. The leader
- * answers these loads, so 1,000 copies can cost it 10 MB/s.
+ * <ul>
+ *   <li>Periodic reloads happen every minute. A large tree is reloaded less often, to keep the average traffic at 10 kB/s or less: about
+ *       every 70 minutes for 100,000 small files.
+ *   <li>The cell's leader serves all reloads, so 1,000 copies can cost it 10 MB/s.
+ *   <li>A reload needs heap for both the old and the new tree.
+ * </ul>
+ *
+ * <p><b>Staleness.</b> The copy keeps its last state for as long as any of the following is true:
+ *
+ * <ul>
+ *   <li>The cell is unreachable.
+ *   <li>A reload is in progress.
+ *   <li>The client has lost permission to read the root. Listeners are notified through {@link OutageListener#interrupted}.
+ *   <li>Files change faster than the client can read them. The cell sends only a file's latest content, so the client cannot assemble a
+ *       consistent snapshot until it catches up.
+ * </ul>
  */
 public final class TreeCache implements AutoCloseable {
-    /**
-     * The shortest interval between periodic reloads. They are needed because the client gets no event for some changes of its permissions.
-     */
+    /** The shortest interval between periodic reloads. These reloads pick up permission changes for which the client gets no event. */
     private static final long MIN_RELOAD_INTERVAL_MS = 60_000;
 
     /** The average rate that periodic reloads must not exceed. A large tree is therefore reloaded less often. */
@@ -185,9 +198,9 @@ public final class TreeCache implements AutoCloseable {
         }
         boolean isReloadDue = loop.nanoTime() - nextReloadAtNanos >= 0;
         if (next.lacksContent()) {
-            // An event came without the file's content, because the file has changed again. Wait for the event of that
-            // later change. It never arrives if the client may no longer read the file, so reload the tree if this
-            // batch is empty or the periodic reload is due.
+            // An event came without the file's content, because the file has changed again since. Normally, wait for
+            // the next event to bring the content. But if the client has lost permission to read the file, no such
+            // event will come. To avoid waiting forever, reload when a batch is empty or the periodic reload is due.
             return batch.events().isEmpty() || isReloadDue ? loadTree() : Future.succeededFuture();
         }
         return publishUpdate(next, batch.revision())
