@@ -135,7 +135,7 @@ public final class FencingPolicy {
 
     /** Whether {@link #checkWithGuard} returns without blocking. */
     boolean canCheckWithoutBlocking(String lock, Sequencer sequencer) {
-        return guard.canDecideWithoutSaving(lock, sequencer.token());
+        return guard.canDecideWithoutBlocking(lock, sequencer.token());
     }
 
     /** Runs the final check, {@link TokenGuard#admit}. Blocks if a larger token must be saved. */

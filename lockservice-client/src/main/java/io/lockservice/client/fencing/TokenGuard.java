@@ -107,11 +107,10 @@ public final class TokenGuard {
                 : OptionalLong.of(largestToken.seenToken);
     }
 
-    /** Whether {@link #admit} would return or throw without waiting for the disk. */
-    boolean canDecideWithoutSaving(String resource, long token) {
+    /** Whether {@link #admit} would return or throw at once. A new token may wait for the disk, and for the actions of {@link #write}. */
+    boolean canDecideWithoutBlocking(String resource, long token) {
         LargestToken largestToken = largestTokens.get(resource);
-        return store instanceof NoOpStore
-                || (largestToken != null && (token < largestToken.seenToken || token == largestToken.savedToken));
+        return largestToken != null && (token < largestToken.seenToken || token == largestToken.savedToken);
     }
 
     /** Throws if the token is too small. Does not remember the token. */

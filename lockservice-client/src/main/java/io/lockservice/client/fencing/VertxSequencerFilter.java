@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * A handler for Vert.x HTTP servers that passes on only the requests a {@link FencingPolicy} allows. Requests that need no lock
  * are passed on at once. The filter never blocks the event loop: it pauses the request while the cell confirms the sequencer or
- * a token is saved, and then calls the next handler on the same context.
+ * the guard admits a new token, and then calls the next handler on the same context.
  *
  * <p>If your storage checks fencing tokens itself, the next handler can get the request's token from {@link #sequencer}.
  */

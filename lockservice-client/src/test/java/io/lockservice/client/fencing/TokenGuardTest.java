@@ -48,6 +48,14 @@ class TokenGuardTest {
         assertEquals(OptionalLong.of(9), guard.largest(DISK));
     }
 
+    /** The filter for Vert.x asks this before it uses the guard on an event loop. */
+    @Test
+    void aLargerTokenMayBlockEvenWithoutADisk() throws Exception {
+        TokenGuard guard = TokenGuard.inMemory();
+        assertFalse(guard.write(DISK, 7, () -> guard.canDecideWithoutBlocking(DISK, 8)));
+        assertTrue(guard.write(DISK, 7, () -> guard.canDecideWithoutBlocking(DISK, 7)));
+    }
+
     @Test
     void aTokenIsPositive() {
         assertThrows(IllegalArgumentException.class, () -> TokenGuard.inMemory().admit(DISK, 0));
@@ -72,11 +80,11 @@ class TokenGuardTest {
         assertThrows(UncheckedIOException.class, () -> guard.admit(DISK, 8));
         assertThrows(UncheckedIOException.class, () -> guard.admit(DISK, 8));
         assertThrows(StaleTokenException.class, () -> guard.admit(DISK, 7));
-        assertFalse(guard.canDecideWithoutSaving(DISK, 8));
+        assertFalse(guard.canDecideWithoutBlocking(DISK, 8));
         store.repair();
         guard.admit(DISK, 8);
-        assertTrue(guard.canDecideWithoutSaving(DISK, 8));
-        assertTrue(guard.canDecideWithoutSaving(DISK, 7));
+        assertTrue(guard.canDecideWithoutBlocking(DISK, 8));
+        assertTrue(guard.canDecideWithoutBlocking(DISK, 7));
         assertEquals(8, store.load().get(DISK));
     }
 
