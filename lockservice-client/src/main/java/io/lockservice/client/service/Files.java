@@ -19,6 +19,7 @@ import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.watch.TreeCache;
 import io.lockservice.spi.Options;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,13 +50,12 @@ record Files(Calls calls, SessionKeeper sessions) {
         // A file that exists would keep its owner, such as this program before its restart.
         ApiCall<String> creation = write.ifAbsent();
         AtomicBoolean isCancelled = new AtomicBoolean();
-        return new Pending<>(
-                sessions.current()
-                        .compose(session -> (isCancelled.get()
-                                        ? Pending.<String>failed(Failures.closed())
-                                        : session.call(creation))
-                                .future()),
-                () -> isCancelled.set(true));
+        Future<Pending<String>> sent = sessions.current()
+                .map(session -> isCancelled.get() ? Pending.<String>failed(Failures.closed()) : session.call(creation));
+        return new Pending<>(sent.compose(Pending::future), () -> {
+            isCancelled.set(true);
+            sent.onSuccess(Pending::cancel);
+        });
     }
 
     Pending<List<String>> list(String directory) {
