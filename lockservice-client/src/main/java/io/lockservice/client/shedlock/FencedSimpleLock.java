@@ -46,7 +46,7 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
     }
 
     /**
-     * Whether the lock is certainly still held. Returns false in either of these cases:
+     * Whether the lock is still held. Returns false in either of these cases:
      *
      * <ul>
      *   <li>{@code lockAtMostFor} has elapsed.
@@ -54,6 +54,7 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
      * </ul>
      *
      * <p>The method sends no request. It uses this program's clock, and includes time during which the machine was suspended.
+     * It has no margin for clock drift: if the cell's clock runs faster, the lock ends sooner. So protect writes with the {@link #token}.
      */
     public boolean isHeld() {
         return hold.isHeld();

@@ -96,8 +96,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Registers the instance, or updates its address, tags, metadata and weight if it is already registered. Returns at once. Null is
-     * ignored.
+     * Registers the instance, or updates its address, tags, metadata and weight if it is already registered. An update also clears a status
+     * that {@link #setStatus} has set. Returns at once. Null is ignored.
      *
      * @throws IllegalArgumentException if the service or instance id is not a valid name
      * @throws IllegalStateException if the underlying {@link NameRegistry} is closed, or other code has already used it to register this
