@@ -512,7 +512,10 @@ final class Leader {
 
     /**
      * Whether this new leader should resign because catching up takes too long. A leader cannot propose until it has learned every slot
-     * that an acceptor reported as chosen, and counts as stuck after trying for longer than a lease period. There are two possible causes:
+     * that an acceptor reported as chosen.
+     *
+     * <p>The leader counts as stuck if it has made no progress for longer than a lease period. While the link from that acceptor is busy,
+     * the period is measured from the election instead, regardless of progress. This covers two causes:
      *
      * <ul>
      *   <li>The acceptor has restarted and forgotten that a slot is chosen. Only a new phase 1 can recover the value.

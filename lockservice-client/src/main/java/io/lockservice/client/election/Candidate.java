@@ -23,7 +23,7 @@ public interface Candidate {
      *
      * <ul>
      *   <li>When the leadership ends, the session's lease is still valid for at least the
-     *       {@linkplain ElectionOptions#stopMarginMs stop margin}.
+     *       {@linkplain ElectionOptions#stopMarginMs stop margin}, unless the process was paused.
      *   <li>No other candidate gets the lock until this method has returned or the lease has ended.
      * </ul>
      *

@@ -73,8 +73,8 @@ public final class TokenGuard {
      *   <li>Once a larger token is waiting, new calls with the old token wait too, and are then refused.
      * </ul>
      *
-     * <p>A waiting call can be interrupted. To avoid a deadlock, an action must neither use the same resource with a larger token, nor wait
-     * for another thread that uses the resource.
+     * <p>A waiting call can be interrupted. To avoid a deadlock, an action must not wait for another thread that uses the resource. If the
+     * action itself uses the resource with a larger token, that call throws {@link IllegalStateException}.
      *
      * @return the result of the action
      * @throws StaleTokenException if a larger token has been seen; the action did not run

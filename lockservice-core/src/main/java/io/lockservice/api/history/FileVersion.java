@@ -32,7 +32,7 @@ public record FileVersion(
     /** The kind of change that produced a version. */
     public enum Change {
         CREATED,
-        /** The content was replaced. The oldest retained version is also reported as {@code WRITTEN}, even if it created the node. */
+        /** The content was replaced. A creation is also reported as {@code WRITTEN} if the state before it is not in the history. */
         WRITTEN,
         DELETED;
 
