@@ -50,7 +50,8 @@ final class SessionSemaphore {
 
     /** Counts one more user, which must call {@link #leave} once. {@code nodes} has the cell's real name. */
     static SessionSemaphore enter(Session session, SemaphoreNodes nodes) {
-        SessionSemaphore use = InUse.of(session).computeIfAbsent(nodes, ignored -> new SessionSemaphore(session, nodes));
+        SessionSemaphore use =
+                InUse.of(session).computeIfAbsent(nodes, ignored -> new SessionSemaphore(session, nodes));
         use.users++;
         return use;
     }

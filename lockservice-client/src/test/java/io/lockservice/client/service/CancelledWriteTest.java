@@ -29,7 +29,8 @@ class CancelledWriteTest {
             fixture.now(sessions.current());
         }
         fixture.network.all(ReplicaMode.REFUSING);
-        Pending<String> write = files.write(NAME, new byte[1], isEphemeral ? List.of(WriteOption.ephemeral()) : List.of());
+        Pending<String> write =
+                files.write(NAME, new byte[1], isEphemeral ? List.of(WriteOption.ephemeral()) : List.of());
         fixture.time.advanceMs(100);
         write.cancel();
 
