@@ -221,8 +221,8 @@ public final class Session {
     }
 
     /**
-     * Adds one of the client's internal listeners. Unlike {@link #addListener}, this method does not imply that the program will hear about
-     * a lost lock, so {@code HeldLock.close} still reports such a loss by throwing.
+     * Adds a listener for the client's own use. {@code HeldLock.close} throws if the lock was lost and the program was not told. A listener
+     * from {@link #addListener} counts as telling the program, but this one does not.
      *
      * @hidden
      */

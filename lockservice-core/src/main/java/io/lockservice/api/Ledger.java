@@ -55,7 +55,7 @@ public record Ledger(
         return new Ledger(instance, instance, 0, 0, 0, untilEmpty, applyAttributeChanges(Map.of(), attributes));
     }
 
-    /** Returns the node's ledger. If the node has none yet, derives one from the revisions and generations in {@code stat}. */
+    /** Returns the node's ZooKeeper metadata. If none is stored, derives it from the revisions and generations in {@code stat}. */
     public static Ledger of(Stat stat) {
         if (stat.ledger() != null) {
             return stat.ledger();

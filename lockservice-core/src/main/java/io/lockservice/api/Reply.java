@@ -296,19 +296,19 @@ public sealed interface Reply {
      * @param kind what {@code name} identifies, such as {@link #PRINCIPAL} or {@link #SESSION}
      */
     record Use(String quota, String kind, String name, long used) {
-        /** The {@code quota} of an entry that counts the keep-alives waiting at a replica. */
+        /** The quota name for the keep-alives waiting at a replica. */
         public static final String KEEP_ALIVES = "keepAlives";
 
-        /** The {@code quota} of an entry that measures the heap usage of the replicated state, in bytes. */
+        /** The quota name for the heap usage of the replicated state, in bytes. */
         public static final String HEAP = "heapBytes";
 
         /**
-         * The {@code quota} of an entry that measures the heap usage of stored outcomes, in bytes. The cell stores the outcome of a call
+         * The quota name for the heap usage of stored outcomes, in bytes. The cell stores the outcome of a call
          * with an idempotency key, to answer its retries.
          */
         public static final String OUTCOMES = "outcomeBytes";
 
-        /** The {@code quota} of an entry that measures the heap usage of earlier file versions, in bytes. */
+        /** The quota name for the heap usage of earlier file versions, in bytes. */
         public static final String HISTORY = "historyBytes";
 
         /** The {@code kind} of an entry that reports the total usage. Its {@code name} is empty. */
@@ -382,7 +382,7 @@ public sealed interface Reply {
          */
         public static final int UNKNOWN_TOLERANCE = -1;
 
-        /** Creates a cell state without the cluster version ({@code level}) and the health of the members. */
+        /** Creates a cell state whose {@code level} and {@code health} are null. */
         public CellState(List<ReplicaState> replicas, int faultTolerance, int sessions, int nodes, int locks) {
             this(replicas, faultTolerance, sessions, nodes, locks, null);
         }

@@ -46,7 +46,7 @@ public final class SessionOwner {
         return of(first).equals(of(second));
     }
 
-    /** Whether {@code session} belongs to a known principal. */
+    /** Whether {@code session} ends with its owner's hash, which means that it is not anonymous. */
     public static boolean isOwned(String session) {
         return !of(session).isEmpty();
     }

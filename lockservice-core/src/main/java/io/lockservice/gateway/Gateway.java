@@ -442,8 +442,8 @@ public final class Gateway {
     }
 
     /**
-     * Adopts the leader's current term and marks all open calls for resending, after the leader has reported that a call carried an
-     * outdated term. Ignores the report unless it concerns a call from this process, comes from the known leader, and names a newer term.
+     * Handles the leader's report that a call carried an outdated term: adopts the new term, and marks all open calls for resending.
+     * Ignores the report unless it concerns a call from this process, comes from the known leader, and names a newer term.
      *
      * @param sequence the leader's current term
      */

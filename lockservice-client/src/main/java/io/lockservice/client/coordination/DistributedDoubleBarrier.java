@@ -132,7 +132,7 @@ public final class DistributedDoubleBarrier {
          * The instance number of the {@code name/round} file that this member most recently locked. The lock keeps the file from being
          * deleted.
          */
-        private long lockedRoundInstance;
+        private long instanceOfLockedRoundFile;
 
         private @Nullable Pass pass;
 
@@ -202,13 +202,13 @@ public final class DistributedDoubleBarrier {
          */
         private Future<Boolean> lockRoundFileAndTryPass(
                 HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
-            if (!round.isPermanent() && lockedRoundInstance != round.instance()) {
+            if (!round.isPermanent() && instanceOfLockedRoundFile != round.instance()) {
                 BarrierNodes.Entrant self = state.present().stream()
                         .filter(each -> each.id().equals(id))
                         .findFirst()
                         .orElseThrow();
                 return nodes.keep(round, self).compose(ignored -> {
-                    lockedRoundInstance = round.instance();
+                    instanceOfLockedRoundFile = round.instance();
                     return checkRound(ownLock);
                 });
             }

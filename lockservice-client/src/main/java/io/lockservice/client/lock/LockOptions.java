@@ -42,7 +42,7 @@ public record LockOptions(
      * A special value of {@code actor} (the task's name for deadlock detection) that means "generate a unique name for each request".
      * {@link #withOwnActor} sets it. A separate flag would need a new record component, which would break this public API.
      */
-    private static final String UNIQUE_ACTOR_PLACEHOLDER = "own-*";
+    private static final String NEW_ACTOR_PER_REQUEST = "own-*";
 
     private static final AtomicLong ACTOR_COUNTER = new AtomicLong();
     private static final LockOptions EXCLUSIVE =
@@ -139,12 +139,12 @@ public record LockOptions(
      * unique name.
      */
     public LockOptions withOwnActor() {
-        return withActor(UNIQUE_ACTOR_PLACEHOLDER);
+        return withActor(NEW_ACTOR_PER_REQUEST);
     }
 
     /** Returns the options for one call, with a new actor name in place of the placeholder of {@link #withOwnActor}. */
     LockOptions withResolvedActor() {
-        return actor.equals(UNIQUE_ACTOR_PLACEHOLDER) ? withActor(newActorName()) : this;
+        return actor.equals(NEW_ACTOR_PER_REQUEST) ? withActor(newActorName()) : this;
     }
 
     static String newActorName() {

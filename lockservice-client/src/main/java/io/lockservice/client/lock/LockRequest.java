@@ -270,7 +270,7 @@ public final class LockRequest extends PendingLock {
     private void onStillQueued(AcquirePolls currentPolls, long sentNanos) {
         failedPollCount = 0;
         if (isWaitOver()) {
-            failWithHolders();
+            fetchHoldersThenFail();
         } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos) < pollMs / 2) {
             loop.after(PAUSE_AFTER_EARLY_REPLY_MS, () -> poll(currentPolls));
         } else {
@@ -278,7 +278,7 @@ public final class LockRequest extends PendingLock {
         }
     }
 
-    private void failWithHolders() {
+    private void fetchHoldersThenFail() {
         session.call(LockApi.getLock(name))
                 .future()
                 .onComplete((lock, failure) -> fail(new LockHeldException(

@@ -1,4 +1,4 @@
-/** Finds the route of a request: by Vert.x Web for HTTP, and directly in the table for channels. */
+/** Finds the route of a request: with Vert.x Web for plain HTTP, and with its own lookup for a WebSocket channel. */
 @NullMarked
 package io.lockservice.server.http.route;
 
