@@ -98,7 +98,7 @@ public final class Simulation {
     private static final long RECORDED_MILLION = 14;
 
     /** The released versions. */
-    static final List<Integer> RELEASES = List.of(1, 6, 7, 8);
+    static final List<Integer> RELEASES = List.of(1, 6, 7, 8, 9);
 
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
@@ -118,7 +118,8 @@ public final class Simulation {
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
-        List<Integer> releases = isRestoring(seed) ? RELEASES : RELEASES.subList(0, 2);
+        // A longer list would change the run of each seed. The other cells begin with the current version.
+        List<Integer> releases = RELEASES.subList(0, isRestoring(seed) ? 4 : 2);
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan, releases) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;

@@ -65,10 +65,7 @@ final class ReleasedNamesTest {
     /** {@code known} shows that {@code names} understands the file. */
     private static void expectKept(Path directory, String file, Names names, String known) throws IOException {
         try (FileSystem jar = FileSystems.newFileSystem(Release.newest().jar())) {
-            // Up to version 8, the list of metrics was in the guide.
-            Path released =
-                    jar.getPath(Files.exists(jar.getPath(file)) ? file : file.replace("/reference/", "/running/"));
-            Set<String> lost = new TreeSet<>(names.in(Files.readString(released)));
+            Set<String> lost = new TreeSet<>(names.in(Files.readString(jar.getPath(file))));
             assertTrue(lost.contains(known), known);
             lost.removeAll(names.in(Files.readString(directory.resolve(file))));
             assertEquals(Set.of(), lost, "released, and no longer in " + file);

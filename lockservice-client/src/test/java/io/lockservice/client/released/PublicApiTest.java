@@ -3,8 +3,10 @@ package io.lockservice.client.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.LockService;
 import io.lockservice.api.Name;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.process.Release;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -14,6 +16,7 @@ import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,26 +24,45 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Code that was written against a release must still compile and link. */
 class PublicApiTest {
+    private static List<JApiCmpArchive> current = List.of();
+
+    @BeforeAll
+    static void packTheCurrentClasses(@TempDir Path directory) throws Exception {
+        current = List.of(
+                jarOf(LockServiceClient.class, directory),
+                jarOf(Name.class, directory),
+                jarOf(LockService.class, directory),
+                testKit(directory));
+    }
+
     @ParameterizedTest
     @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
-    void noReleasedClassOrMethodIsMissingOrChanged(int version, @TempDir Path directory) throws Exception {
+    void noReleasedClassOrMethodIsMissingOrChanged(int version) {
         Options options = Options.newDefault();
         options.setAccessModifier(AccessModifier.PROTECTED);
-        options.addIncludeFromArgument(Optional.of("io.lockservice.client;io.lockservice.api"), false);
+        options.addIncludeFromArgument(Optional.of("io.lockservice"), false);
+        // The client uses these packages of the core, but programs do not.
+        for (String internal : List.of("wire", "check", "text", "request", "credentials")) {
+            options.addExcludeFromArgument(Optional.of("io.lockservice." + internal), false);
+        }
         // japicmp does not see that this element of an annotation has a default.
         options.addExcludeFromArgument(Optional.of("io.lockservice.client.testkit.LockServiceTest#secured()"), false);
         // Vert.x has annotations whose classes only its own build needs.
         options.addIgnoreMissingClassRegularExpression("io\\.vertx\\.codegen\\..*");
         List<JApiClass> classes = new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
                 .compare(
-                        List.of(archive(ReleasedClasses.jar(version))),
-                        List.of(jarOf(LockServiceClient.class, directory), jarOf(Name.class, directory)));
+                        Release.of(version).clientJars().stream()
+                                .map(PublicApiTest::archive)
+                                .toList(),
+                        current);
         // Drops the members that programs cannot use.
         new OutputFilter(options).filter(classes);
         assertTrue(
@@ -65,7 +87,29 @@ class PublicApiTest {
         if (!Files.isDirectory(classes)) {
             return archive(classes);
         }
-        Path jar = directory.resolve(member.getSimpleName() + ".jar");
+        return pack(classes, directory.resolve(member.getSimpleName() + ".jar"));
+    }
+
+    /** Compiles the test kit, which Maven builds only after this module. */
+    private static JApiCmpArchive testKit(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("testkit", "src", "main", "java"))) {
+            String[] arguments = Stream.concat(
+                            Stream.of(
+                                    "-proc:none",
+                                    "--release",
+                                    "17",
+                                    "-cp",
+                                    System.getProperty("java.class.path"),
+                                    "-d",
+                                    directory.toString()),
+                            files.filter(Files::isRegularFile).map(Path::toString))
+                    .toArray(String[]::new);
+            assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, arguments));
+        }
+        return pack(directory, directory.resolve("testkit.jar"));
+    }
+
+    private static JApiCmpArchive pack(Path classes, Path jar) {
         int status = ToolProvider.findFirst("jar")
                 .orElseThrow()
                 .run(System.out, System.err, "-c0f", jar.toString(), "-C", classes.toString(), "io");

@@ -1,39 +1,25 @@
 package io.lockservice.client.released;
 
-import java.io.File;
+import io.lockservice.process.Release;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Loads the client of a release and this package's programs. The libraries are the current ones. */
 final class ReleasedClasses extends URLClassLoader {
     /** The protocol versions of all releases. */
-    static List<Integer> versions() throws IOException {
-        return Files.readAllLines(Path.of("..", "config", "releases.txt")).stream()
-                .filter(line -> !line.startsWith("#"))
-                .map(line -> Integer.valueOf(line.split(" ", 2)[0]))
-                .toList();
-    }
-
-    /** The client of a release, with the packages of the core that it uses. */
-    static Path jar(int version) {
-        return Path.of("src", "test", "resources", "client-version-" + version + ".jar");
+    static List<Integer> versions() {
+        return Release.all().stream().map(Release::version).toList();
     }
 
     /** Compiles a program against a release and nothing newer. The class that this returns links to the current client. */
     static Class<?> compiledAgainst(int version, Class<?> program, Path directory)
             throws IOException, ClassNotFoundException {
-        String path = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(each ->
-                        each.endsWith(".jar") && !new File(each).getName().startsWith("lockservice"))
-                .collect(Collectors.joining(File.pathSeparator, jar(version) + File.pathSeparator, ""));
+        String path = Release.of(version).clientClassPath();
         String source = "src/test/java/" + program.getName().replace('.', '/') + ".java";
         ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
         if (javac.run(System.out, System.err, "-proc:none", "-cp", path, "-d", directory.toString(), source) != 0) {
@@ -50,12 +36,11 @@ final class ReleasedClasses extends URLClassLoader {
     }
 
     ReleasedClasses(int version) throws MalformedURLException {
-        super(
-                new URL[] {
-                    jar(version).toUri().toURL(),
-                    ReleasedClasses.class.getProtectionDomain().getCodeSource().getLocation()
-                },
-                ReleasedClasses.class.getClassLoader());
+        super(new URL[0], ReleasedClasses.class.getClassLoader());
+        for (Path jar : Release.of(version).clientJars()) {
+            addURL(jar.toUri().toURL());
+        }
+        addURL(ReleasedClasses.class.getProtectionDomain().getCodeSource().getLocation());
     }
 
     @Override

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cell.CellTest;
-import java.io.IOException;
+import io.lockservice.process.Release;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A program of a release sees the same in today's cell, whether or not it upgrades its client. */
 class ReleasedProgramTest extends CellTest {
-    static Stream<Arguments> releasesAndTransports() throws IOException {
+    static Stream<Arguments> releasesAndTransports() {
         return ReleasedClasses.versions().stream()
                 .flatMap(version -> Stream.of(Arguments.of(version, true), Arguments.of(version, false)));
     }
@@ -43,5 +43,21 @@ class ReleasedProgramTest extends CellTest {
                         .getConstructor()
                         .newInstance();
         assertEquals(ReleasedProgram.EXPECTED, program.apply(cell.urls(), true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.lockservice.process.Release#withInterface")
+    void lockServiceWithTheReleasedClient(Release release) throws Exception {
+        runMain(new ReleasedClasses(release.version()).loadClass(ReleasedService.class.getName()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.lockservice.process.Release#withInterface")
+    void lockServiceWithTheCurrentClient(Release release) throws Exception {
+        runMain(ReleasedClasses.compiledAgainst(release.version(), ReleasedService.class, directory));
+    }
+
+    private void runMain(Class<?> program) throws ReflectiveOperationException {
+        program.getMethod("main", String[].class).invoke(null, (Object) cell.urls());
     }
 }

@@ -9,6 +9,7 @@ import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Backoff;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Release;
 import io.lockservice.process.RunningProgram;
 import java.io.File;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is in the jar, and whether programs run with it. */
@@ -141,6 +143,19 @@ class ShadedJarIT {
                 .toString());
         path.add(isFirst ? 0 : path.size(), SHADED);
         run(cell, List.of("the full client is SAFE"), "-cp", String.join(File.pathSeparator, path), "app.Main");
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.lockservice.process.Release#withInterface")
+    void aProgramCompiledAgainstAReleaseRuns(Release release, LockServiceCell cell, @TempDir Path directory)
+            throws Exception {
+        Path classes = compile(
+                directory,
+                "io.lockservice.client.released.ReleasedService.main(urls);",
+                "-cp",
+                release.interfaceJar().toString(),
+                "../../src/test/java/io/lockservice/client/released/ReleasedService.java");
+        run(cell, List.of(), "-cp", String.join(File.pathSeparator, classes.toString(), API, SHADED), "app.Main");
     }
 
     /** As when a server deploys an application again: the thread that has used the client lives on. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.process.Release;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -13,7 +14,6 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import java.io.File;
-import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -21,8 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,17 +54,13 @@ class PublicApiTest {
             """;
 
     /** The first release had no starter. */
-    static List<String> versions() throws IOException {
-        return Files.readAllLines(Path.of("..", "..", "config", "releases.txt")).stream()
-                .filter(line -> !line.startsWith("#"))
-                .skip(1)
-                .map(line -> line.split(" ", 2)[0])
-                .toList();
+    static List<Integer> versions() {
+        return Release.all().stream().skip(1).map(Release::version).toList();
     }
 
     @ParameterizedTest
     @MethodSource("versions")
-    void noReleasedClassOrMethodIsMissingOrChanged(String version, @TempDir Path directory) {
+    void noReleasedClassOrMethodIsMissingOrChanged(int version, @TempDir Path directory) {
         File current = directory.resolve("starter.jar").toFile();
         ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
         assertEquals(0, jar.run(System.out, System.err, "-c0f", current.toString(), "-C", "target/classes", "io"));
@@ -88,16 +82,10 @@ class PublicApiTest {
 
     @ParameterizedTest
     @MethodSource("versions")
-    void aProgramCompiledAgainstAReleaseRuns(String version, LockServiceCell cell, @TempDir Path directory)
+    void aProgramCompiledAgainstAReleaseRuns(int version, LockServiceCell cell, @TempDir Path directory)
             throws Exception {
-        String path = Stream.concat(
-                        Stream.of(
-                                "src/test/resources/starter-version-" + version + ".jar",
-                                "../src/test/resources/client-version-" + version + ".jar"),
-                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                                .filter(each -> each.endsWith(".jar")
-                                        && !new File(each).getName().startsWith("lockservice")))
-                .collect(Collectors.joining(File.pathSeparator));
+        String path = "src/test/resources/starter-version-" + version + ".jar" + File.pathSeparator
+                + Release.of(version).clientClassPath();
         Path source = Files.writeString(directory.resolve("Program.java"), PROGRAM);
         ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
         assertEquals(0, javac.run(System.out, System.err, "-proc:none", "-cp", path, source.toString()));
