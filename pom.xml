@@ -80,13 +80,13 @@
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
     <java-diff-utils.version>4.15</java-diff-utils.version>
     <jmustache.version>1.16</jmustache.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <micrometer.version>1.16.8</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -552,53 +552,6 @@
                   <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/*</exclude>
                   <exclude>META-INF/services/io.smallrye.*</exclude>
                 </excludes>
-              </filter>
-              <!--
-                minimizeJar drops the classes to which no other class refers. These libraries stay whole, because they find classes by
-                name or as services. So must any new one that does. io.* has Netty, Vert.x, Micrometer and our own modules.
-              -->
-              <filter>
-                <artifact>io.*:*</artifact>
-                <includes>
-                  <include>**</include>
-                </includes>
-              </filter>
-              <filter>
-                <artifact>com.fasterxml.*:*</artifact>
-                <includes>
-                  <include>**</include>
-                </includes>
-              </filter>
-              <filter>
-                <artifact>com.nimbusds:*</artifact>
-                <includes>
-                  <include>**</include>
-                </includes>
-              </filter>
-              <filter>
-                <artifact>at.yawk.lz4:*</artifact>
-                <includes>
-                  <include>**</include>
-                </includes>
-              </filter>
-              <filter>
-                <artifact>org.mapdb:*</artifact>
-                <includes>
-                  <include>**</include>
-                </includes>
-              </filter>
-              <filter>
-                <artifact>org.yaml:*</artifact>
-                <includes>
-                  <include>**</include>
-                </includes>
-              </filter>
-              <!-- Programs compile against lockctl.jar. -->
-              <filter>
-                <artifact>org.jspecify:*</artifact>
-                <includes>
-                  <include>**</include>
-                </includes>
               </filter>
             </filters>
             <transformers>

@@ -187,7 +187,6 @@
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
           <finalName>lockctl</finalName>
-          <minimizeJar>true</minimizeJar>
           <filters combine.children="append">
             <!-- Half of the library is its own algorithms, but lockctl uses those of the JDK. -->
             <filter>

@@ -230,7 +230,6 @@
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
           <finalName>lockservice-server</finalName>
-          <minimizeJar>true</minimizeJar>
           <filters combine.children="append">
             <!-- It has each collection for each primitive type, and MapDB needs only long and int. ServerJarIT runs what is left. -->
             <filter>
