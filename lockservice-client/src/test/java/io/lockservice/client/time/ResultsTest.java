@@ -3,10 +3,13 @@ package io.lockservice.client.time;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.Loop;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +59,43 @@ final class ResultsTest {
             loop.answer(() -> {});
         });
         assertEquals(List.of("timer"), seen);
+    }
+
+    /** Timers and sockets wait for the tasks in the loop's queue. */
+    @Test
+    void aChainOfCallsKeepsOneTaskInTheQueue() throws Exception {
+        IntSummaryStatistics queued = new IntSummaryStatistics();
+        onTheLoop(done -> {
+            callAndCountTasks(queued, done);
+            loop.answer(() -> {});
+        });
+        assertEquals(1, queued.getMax());
+    }
+
+    private void callAndCountTasks(IntSummaryStatistics queued, Runnable done) {
+        loop.call(Future::succeededFuture).onSuccess(ignored -> {
+            if (queued.getCount() < 1_000) {
+                callAndCountTasks(queued, done);
+            } else {
+                done.run();
+            }
+        });
+        queued.accept(((SingleThreadEventExecutor) ThreadExecutorMap.currentExecutor()).pendingTasks());
+    }
+
+    @Test
+    void aLaterTaskOvertakesNoResultOfABurst() throws Exception {
+        List<Integer> seenByTheTask = new ArrayList<>();
+        onTheLoop(done -> {
+            for (int i = 0; i < 100; i++) {
+                loop.call(() -> Future.succeededFuture("result")).onSuccess(seen::add);
+            }
+            vertx.runOnContext(ignored -> {
+                seenByTheTask.add(seen.size());
+                done.run();
+            });
+        });
+        assertEquals(List.of(100), seenByTheTask);
     }
 
     private void callUntilSeen(Runnable done) {
