@@ -211,6 +211,10 @@ final class SimulatedFiles implements SegmentFiles {
         }
 
         void persist() {
+            // The last sector goes first, so that the array grows only once.
+            if (!dirty.isEmpty()) {
+                persistSector(dirty.length() - 1);
+            }
             dirty.stream().forEach(this::persistSector);
             dirty.clear();
         }
