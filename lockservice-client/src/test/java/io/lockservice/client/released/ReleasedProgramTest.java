@@ -58,6 +58,13 @@ class ReleasedProgramTest extends CellTest {
     }
 
     private void runMain(Class<?> program) throws ReflectiveOperationException {
-        program.getMethod("main", String[].class).invoke(null, (Object) cell.urls());
+        // LockService also asks this loader for its client.
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(program.getClassLoader());
+        try {
+            program.getMethod("main", String[].class).invoke(null, (Object) cell.urls());
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
     }
 }
