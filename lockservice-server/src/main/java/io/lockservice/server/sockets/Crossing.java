@@ -3,6 +3,7 @@ package io.lockservice.server.sockets;
 import io.lockservice.check.Check;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
+import io.netty.util.ReferenceCountUtil;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class Crossing {
     Crossing(EventLoop from, EventLoop to) {
         this.from = from;
         this.to = (SingleThreadEventLoop) to;
+        to.terminationFuture().addListener(ended -> dropBatches());
     }
 
     /** Lets the other loop run {@code task}. Fails on any thread but that of the sending loop. */
@@ -41,10 +43,26 @@ final class Crossing {
         }
     }
 
+    /** The same for a task that takes over {@code buffer}. The buffer is released if the other loop ends first. */
+    void add(Object buffer, Runnable task) {
+        add(new WithBuffer(buffer, task));
+    }
+
+    private record WithBuffer(Object buffer, Runnable task) implements Runnable {
+        @Override
+        public void run() {
+            task.run();
+        }
+    }
+
     private void send() {
         batches.add(gathered);
         gathered = new ArrayList<>();
-        plan();
+        if (to.isTerminated()) {
+            dropBatches();
+        } else {
+            plan();
+        }
     }
 
     private void plan() {
@@ -53,8 +71,18 @@ final class Crossing {
                 to.execute(this::runBatches);
             }
         } catch (RejectedExecutionException stopped) {
-            // The other loop has ended, with all its connections.
-            batches.clear();
+            dropBatches();
+        }
+    }
+
+    /** Drops the tasks for a loop that has ended, with all its connections. */
+    private void dropBatches() {
+        for (List<Runnable> batch = batches.poll(); batch != null; batch = batches.poll()) {
+            for (Runnable task : batch) {
+                if (task instanceof WithBuffer dropped) {
+                    ReferenceCountUtil.release(dropped.buffer());
+                }
+            }
         }
     }
 

@@ -92,7 +92,7 @@ final class PortEnd extends AbstractChannel {
         int size = BUFFER_BYTES + bytes.readableBytes();
         unreadBytes.addAndGet(size);
         loop.unreadBytes().addAndGet(size);
-        loop.toPorts().add(() -> deliver(bytes, size));
+        loop.toPorts().add(bytes, () -> deliver(bytes, size));
     }
 
     private void deliver(ByteBuf bytes, int size) {
@@ -150,7 +150,7 @@ final class PortEnd extends AbstractChannel {
 
     private void pass(Object message, Runnable written) {
         ReferenceCountUtil.retain(message);
-        loop.toSockets().add(() -> socket.write(message, written));
+        loop.toSockets().add(message, () -> socket.write(message, written));
     }
 
     private void completeOldest(ChannelOutboundBuffer writes) {

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
@@ -51,7 +52,12 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
-        port().receive((ByteBuf) bytes);
+        if (port == null) {
+            // TLS may still decrypt the first request after a reset has failed the handshake.
+            ReferenceCountUtil.release(bytes);
+            return;
+        }
+        port.receive((ByteBuf) bytes);
         adjustReading();
     }
 

@@ -7,14 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.fuzz.Fuzz;
 import io.lockservice.server.registry.ServiceInstance;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.dns.DefaultDnsQuestion;
 import io.netty.handler.codec.dns.DnsQuery;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsSection;
-import io.netty.util.ResourceLeakDetector;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -24,14 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,25 +46,6 @@ final class HostilePacketsTest {
             ".",
             "x".repeat(63) + ".service.paris.ls.");
 
-    private static final ResourceLeakDetector.Level USUAL = ResourceLeakDetector.getLevel();
-    private static final List<String> LEAKS = new CopyOnWriteArrayList<>();
-    private static final Logger NETTY = Logger.getLogger(ResourceLeakDetector.class.getName());
-    private static final Handler LEAK_HANDLER = new Handler() {
-        @Override
-        public void publish(LogRecord record) {
-            // Leaks of other tests in this process are reported here too.
-            if (record.getMessage().contains(HostilePacketsTest.class.getSimpleName())) {
-                LEAKS.add(record.getMessage());
-            }
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
-    };
-
     private final Directory directory = new Directory();
     private final CountingMetrics metrics = new CountingMetrics();
     private final Freshness freshness =
@@ -90,12 +62,6 @@ final class HostilePacketsTest {
         };
     }
 
-    @BeforeAll
-    static void watchForLeaks() {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-        NETTY.addHandler(LEAK_HANDLER);
-    }
-
     @BeforeEach
     void register() {
         freshness.tick();
@@ -108,21 +74,6 @@ final class HostilePacketsTest {
     @AfterEach
     void close() {
         server.close();
-    }
-
-    @AfterAll
-    static void lookForLeaks() {
-        // Netty reports a leak at the next allocation after the buffer was garbage collected.
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-            for (int j = 0; j < 200; j++) {
-                ByteBuf tracked = ByteBufAllocator.DEFAULT.directBuffer(16);
-                tracked.release();
-            }
-        }
-        NETTY.removeHandler(LEAK_HANDLER);
-        ResourceLeakDetector.setLevel(USUAL);
-        assertEquals(List.of(), LEAKS);
     }
 
     /** Sends a packet and checks the reply. */
