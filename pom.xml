@@ -37,8 +37,6 @@
     <module>lockservice-client/spring-boot-starter</module>
     <module>lockservice-client/shaded</module>
     <module>lockservice-client/testkit</module>
-    <module>lockservice-server/zookeeper/copy</module>
-    <module>docs/examples</module>
   </modules>
 
   <properties>
@@ -57,9 +55,10 @@
     <cyclonedx.skip>true</cyclonedx.skip>
     <!-- InvalidBlockTag does not know @hidden. Javadoc checks the tags. -->
     <lint.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.checks>
-    <!-- Generated cases: a sample by default, and all of them with the long tests. -->
-    <sim.seeds>8</sim.seeds>
-    <fuzz.percent>20</fuzz.percent>
+    <!-- Random tests ask this for the size of their sample. -->
+    <tests.long>false</tests.long>
+    <!-- Each class writes its output to a log beside its report, and Maven prints only failures and sums. -->
+    <tests.quiet>true</tests.quiet>
     <!-- Most tests are short: optimising their code takes longer than running it. Huge pages save page faults on Linux. -->
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:MarkSweepAlwaysCompactCount=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.options}</tests.jvm>
     <!-- Further options for the JVMs of the tests. The build names no collector, because Java refuses to start if the user names another. -->
@@ -382,6 +381,20 @@
               </sources>
             </configuration>
           </execution>
+          <execution>
+            <id>fixture-resources</id>
+            <goals>
+              <goal>add-test-resource</goal>
+            </goals>
+            <configuration>
+              <skipAddTestResource>${fixtures.skip}</skipAddTestResource>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}/lockservice-server/src/fixtures/resources</directory>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
           <!--
             Sets the number of test JVMs, unless -Dforks does. Each gets a core and 3 GiB for itself and its replicas, within a container's
             limits. There are at most four, because Java lets each heap grow to a quarter of the memory.
@@ -609,6 +622,10 @@
             <excludedGroups>${tests.left.out}</excludedGroups>
             <forkCount>${forks}</forkCount>
             <argLine>${tests.jvm}</argLine>
+            <redirectTestOutputToFile>${tests.quiet}</redirectTestOutputToFile>
+            <statelessTestsetInfoReporter>
+              <disable>${tests.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <excludedEnvironmentVariables>${tests.hidden.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <!-- Tests compare the system's errors, such as "Connection refused", which the C library would translate. -->
@@ -616,10 +633,10 @@
             </environmentVariables>
             <!-- A test that hangs fails with a dump of all threads, also if it ignores interrupts. -->
             <systemPropertyVariables>
-              <!-- Replicas in the JVM of a test use a socket loop on every machine. Those in their own processes follow the cores. -->
+              <!-- Replicas in the JVM of a test use a socket loop on every machine. CellProcesses does the same for the others. -->
               <io.lockservice.socketLoops>1</io.lockservice.socketLoops>
-              <sim.seeds>${sim.seeds}</sim.seeds>
-              <fuzz.percent>${fuzz.percent}</fuzz.percent>
+              <tests.long>${tests.long}</tests.long>
+              <tests.quiet>${tests.quiet}</tests.quiet>
               <!-- Vert.x passes each key through a key store in memory, whose password would be hashed 10,000 times. -->
               <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
               <!-- The architecture rules only need the names of classes in libraries. -->
@@ -638,7 +655,16 @@
           <configuration>
             <excludedGroups>${tests.left.out}</excludedGroups>
             <argLine>${tests.jvm}</argLine>
+            <redirectTestOutputToFile>${tests.quiet}</redirectTestOutputToFile>
+            <statelessTestsetInfoReporter>
+              <disable>${tests.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <excludedEnvironmentVariables>${tests.hidden.variables}</excludedEnvironmentVariables>
+            <systemPropertyVariables>
+              <io.lockservice.socketLoops>1</io.lockservice.socketLoops>
+              <tests.long>${tests.long}</tests.long>
+              <tests.quiet>${tests.quiet}</tests.quiet>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -772,8 +798,21 @@
       </modules>
     </profile>
     <profile>
+      <id>examples</id>
+      <modules>
+        <module>docs/examples</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>zookeeper-copy</id>
+      <modules>
+        <module>lockservice-server/zookeeper/copy</module>
+      </modules>
+    </profile>
+    <profile>
       <id>zookeeper-programs</id>
       <modules>
+        <module>lockservice-server/zookeeper/copy</module>
         <module>lockservice-server/zookeeper/programs</module>
       </modules>
     </profile>
@@ -784,13 +823,11 @@
       </modules>
     </profile>
     <profile>
+      <!-- The one switch for the long tier: its tests, its modules, and larger samples for the random tests. -->
       <id>long-tests</id>
-      <activation>
-        <property>
-          <name>env.LONG_TESTS</name>
-        </property>
-      </activation>
       <modules>
+        <module>docs/examples</module>
+        <module>lockservice-server/zookeeper/copy</module>
         <module>lockservice-server/zookeeper/tests</module>
         <module>lockservice-server/zookeeper/suites</module>
         <!-- Its tests are only compiled. -->
@@ -801,12 +838,11 @@
       </modules>
       <properties>
         <tests.left.out>manual | ${tests.parts}</tests.left.out>
-        <sim.seeds>200</sim.seeds>
-        <fuzz.percent>100</fuzz.percent>
+        <tests.long>true</tests.long>
       </properties>
     </profile>
     <profile>
-      <!-- A test that is asked for by name runs, long or not. -->
+      <!-- A test that is asked for by name runs whatever its tags, and prints its output. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -815,6 +851,7 @@
       </activation>
       <properties>
         <tests.left.out/>
+        <tests.quiet>false</tests.quiet>
       </properties>
     </profile>
     <profile>

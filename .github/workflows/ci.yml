@@ -21,9 +21,34 @@ env:
   GIT_CONFIG_VALUE_0: '*'
 
 jobs:
-  test:
+  # Asks the scripts for their parts. Each part gets a job of its own.
+  parts:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 5
+    outputs:
+      run: ${{ steps.list.outputs.run }}
+      full: ${{ steps.list.outputs.full }}
+    steps:
+      - &checkout
+        uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          for script in run full; do
+            parts=$(".ci/$script" --list | jq -Rnc '[inputs]')
+            echo "$script=$parts" >> "$GITHUB_OUTPUT"
+          done
+
+  test:
+    needs: [parts]
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.run) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
     # Debian 12 with Git. The tests make namespaces, mounts and control groups.
     container: &debian
       image: buildpack-deps:bookworm-scm
@@ -31,25 +56,36 @@ jobs:
       options: --init --privileged --cgroupns=host
       volumes: [/var/lib/containers] # buildah cannot keep layers in a layer
     steps:
-      - &checkout
-        uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
-        with:
-          persist-credentials: false
+      - *checkout
       - &micromamba
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
+      - &logs
+        if: failure()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: logs-${{ github.job }}-${{ join(matrix.*) }}
+          path: '**/target/*-reports'
+          if-no-files-found: ignore
+          overwrite: true
 
   full:
     if: github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    needs: [parts]
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.full) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container: *debian
     steps:
       - *checkout
       - *micromamba
-      - run: .ci/full
+      - run: .ci/full ${{ matrix.part }}
+      - *logs
 
   site:
     runs-on: ubuntu-24.04
@@ -63,7 +99,7 @@ jobs:
           MDBOOK_OUTPUT__HTML__GIT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
           # The site's path, where the page for a 404 finds its style. With a domain of its own, this is /.
           MDBOOK_OUTPUT__HTML__SITE_URL: /${{ github.event.repository.name }}/
-      - uses: actions/upload-pages-artifact@7b1f4a764d45c48632c6b24a0339c27f5614fb0b # v4.0.0
+      - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: target/site
 
@@ -78,7 +114,7 @@ jobs:
       pages: write
       id-token: write
     steps:
-      - uses: actions/deploy-pages@d6db90164ac5ed86f2b6aed7e0febac5b3c0c03e # v4.0.5
+      - uses: actions/deploy-pages@368f82528645a54fb793d4d04e342629a3f51346 # v5.0.1
 
   # Builds and tests as the README says, with the runner's own JDK and Maven. Windows runs the steps in PowerShell 7.
   platforms:
@@ -98,6 +134,7 @@ jobs:
           trap 'kill $!' EXIT
           MSYS_NO_PATHCONV=1 java -jar lockservice-client/target/lockctl.jar --timeout 120 lock /ls/local/app/nightly -- java -version
       - run: mvn -B -ntp verify
+      - *logs
 
   # Reports a wrong tag or a missing variable without waiting for the tests.
   settings:
@@ -146,7 +183,7 @@ jobs:
           overwrite: true
 
   release:
-    needs: [test, full, settings, arm64]
+    needs: [test, full, platforms, settings, arm64]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container: *debian

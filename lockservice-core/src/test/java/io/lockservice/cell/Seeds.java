@@ -10,7 +10,7 @@ public final class Seeds {
 
     public static List<Long> all() {
         long first = Long.getLong("cell.firstSeed", 1);
-        long count = Long.getLong("cell.seeds", System.getenv("LONG_TESTS") == null ? 10 : 30);
+        long count = Long.getLong("cell.seeds", Boolean.getBoolean("tests.long") ? 30 : 10);
         return LongStream.range(first, first + count).boxed().toList();
     }
 

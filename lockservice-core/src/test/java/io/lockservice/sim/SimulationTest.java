@@ -29,8 +29,12 @@ import org.junit.jupiter.api.Timeout;
  * Runs many simulated cells. {@code -Dsim.seeds=N} sets the number of runs and {@code -Dsim.firstSeed=S} the first
  * seed. {@code -Dsim.seed=S} runs one seed and prints everything that happens.
  */
+@Tag("quick")
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("sim.seeds", 1_000);
+    /** In the long tier the runs must also take every rare path. That fails if {@code sim.seeds} is too small. */
+    private static final boolean IS_LONG = Boolean.getBoolean("tests.long");
+
+    private static final long SEEDS = Long.getLong("sim.seeds", IS_LONG ? 200 : 2);
     private static final long FIRST_SEED = Long.getLong("sim.firstSeed", 1);
 
     /** The number of further runs, in which replicas skip the log. */
@@ -38,10 +42,6 @@ class SimulationTest {
 
     /** The number of further runs with slow lines, priorities and faults that last. */
     private static final long SITE_SEEDS = Long.getLong("sim.siteSeeds", SEEDS / 8);
-
-    /** With this variable the runs must also take every rare path. That fails if {@code sim.seeds} is too small. */
-    private static final boolean IS_LONG =
-            !System.getenv().getOrDefault("LONG_TESTS", "").isEmpty();
 
     /** Only leaders of earlier versions stretch leases, and only the server checks instances. */
     private static final List<String> NEVER_DRAWN = List.of(
@@ -76,7 +76,7 @@ class SimulationTest {
         if (IS_LONG) {
             assertAll(
                     "mvn -B -ntp -q -pl lockservice-core test -Dtest=SimulationTest -Dsim.firstSeed=" + FIRST_SEED
-                            + " -Dsim.seeds=" + SEEDS + " with LONG_TESTS=1",
+                            + " -Dsim.seeds=" + SEEDS + " -Plong-tests",
                     () -> everyRarePathWasTaken(marks),
                     () -> everythingWasDrawn(marks));
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MomentsTest {
     @Test
     void programsHoldWhatTheyBelieveAndNothingElse() {
-        int usual = System.getenv("LONG_TESTS") == null ? Plan.SEEDS_OF_A_SAMPLE : 2 * Plan.SEEDS_FOR_ALL_PAIRS;
+        int usual = Boolean.getBoolean("tests.long") ? 2 * Plan.SEEDS_FOR_ALL_PAIRS : Plan.SEEDS_OF_A_SAMPLE;
         long first = Long.getLong("moments.firstSeed", 0);
         long seeds = Long.getLong("moments.seeds", usual);
         Set<String> reached = new HashSet<>();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fuzz {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 0);
-    private static final int PERCENT = Integer.getInteger("fuzz.percent", 100);
+    private static final int PERCENT = Integer.getInteger("fuzz.percent", Boolean.getBoolean("tests.long") ? 100 : 20);
     private static final long FIRST_SEED = Long.getLong("fuzz.seed", 0);
 
     /** Tests that take long for an input ask for few. */
