@@ -147,6 +147,8 @@ class CostTest {
     }
 
     private Cost measure(Runnable operations) {
+        // The first run loads classes and links lambdas. That takes memory, unless another test has done it before.
+        operations.run();
         messages.set(0);
         records.set(0);
         long before = THREADS.getCurrentThreadAllocatedBytes();
