@@ -1,8 +1,10 @@
 package io.lockservice.server;
 
-import static io.lockservice.server.TokenCell.OPERATOR;
+import static io.lockservice.server.TokenCalls.OPERATOR;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,12 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 final class AuditedCellTest {
     private static final String HERE = "{\"address\":\"10.0.0.1\",\"port\":8080}";
 
-    private static TokenCell cell;
+    private static LocalCell cell;
+    private static TokenCalls calls;
     private static int marks;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        cell = new TokenCell(directory, "alice");
+        LocalCell.writeTokens(directory, OPERATOR, "alice");
+        cell = new LocalCell(directory, 3, TokenCalls.TOKENS).started();
+        calls = new TokenCalls(cell);
         operator("PUT", "/v1/nodes/ls/local/acl", "{\"parents\":true}");
         newLines();
     }
@@ -35,7 +40,7 @@ final class AuditedCellTest {
     }
 
     private static void operator(String method, String path, String body, String... headers) {
-        cell.must(OPERATOR, method, path, body, headers);
+        calls.must(OPERATOR, method, path, body, headers);
     }
 
     /** The lines since the last call, without the fields that all have. A line of its own marks their end. */
@@ -43,10 +48,10 @@ final class AuditedCellTest {
         operator("PUT", "/v1/files/ls/local/acl/mark", "");
         marks++;
         String mark = "operator change-acl-file /ls/test/acl/mark {}";
-        LocalReplicas.await(
+        Waiting.until(
                 "the mark is written",
-                () -> lines(cell.asked).stream().filter(mark::equals).count() == marks);
-        List<String> all = lines(cell.asked);
+                () -> lines(calls.asked).stream().filter(mark::equals).count() == marks);
+        List<String> all = lines(calls.asked);
         List<String> before = all.subList(0, all.lastIndexOf(mark));
         return before.subList(before.lastIndexOf(mark) + 1, before.size());
     }
@@ -54,7 +59,7 @@ final class AuditedCellTest {
     private static List<String> lines(int replica) {
         String text;
         try {
-            text = Files.readString(cell.replicas.data(replica).resolve("audit/audit.0.log"));
+            text = Files.readString(cell.data(replica).resolve("audit/audit.0.log"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -102,7 +107,7 @@ final class AuditedCellTest {
     void changesOfTheHistoryAreRecordedAndARollbackAsItsWrites() {
         String file = "/ls/local/acl/undone";
         long first =
-                new JsonObject(cell.must(OPERATOR, "PUT", "/v1/files" + file, "alice")).getLong("modifiedRevision");
+                new JsonObject(calls.must(OPERATOR, "PUT", "/v1/files" + file, "alice")).getLong("modifiedRevision");
         operator("PUT", "/v1/files" + file, "");
         newLines();
         operator("POST", "/v1/rollback" + file, "{\"revision\":" + first + "}", "Lockservice-Reason", "typo");
@@ -120,13 +125,13 @@ final class AuditedCellTest {
 
     @Test
     void aDeletionThatEndsTheHoldOfAnotherIsAForcedRelease() {
-        String[] alices = cell.session("alice");
-        String[] own = cell.session(OPERATOR);
+        String[] alices = calls.session("alice");
+        String[] own = calls.session(OPERATOR);
         for (String name : List.of("held/deep/a", "in-transaction", "by-handle", "by-herself")) {
-            cell.must("alice", "PUT", "/v1/locks/ls/local/" + name, "", alices);
+            calls.must("alice", "PUT", "/v1/locks/ls/local/" + name, "", alices);
         }
         operator("PUT", "/v1/locks/ls/local/held/own", "", own);
-        cell.must("alice", "DELETE", "/v1/nodes/ls/local/by-herself", "");
+        calls.must("alice", "DELETE", "/v1/nodes/ls/local/by-herself", "");
         operator("DELETE", "/v1/nodes/ls/local/held?recursive=true", "");
         operator("POST", "/v1/txn", "{\"then\":[{\"op\":\"delete\",\"name\":\"/ls/local/in-transaction\"}]}");
         operator("DELETE", "/v1/nodes/ls/local/by-handle?handle=" + handle("/ls/local/by-handle", own), "");
@@ -140,14 +145,14 @@ final class AuditedCellTest {
 
     private static String handle(String name, String[] session) {
         String body = "{\"name\":\"" + name + "\",\"modes\":[\"write\"]}";
-        return new JsonObject(cell.must(OPERATOR, "POST", "/v1/handles", body, session)).getString("handle");
+        return new JsonObject(calls.must(OPERATOR, "POST", "/v1/handles", body, session)).getString("handle");
     }
 
     @Test
     void whatAnOperatorDoesToInstancesAndSessionsNamesTheirOwner() {
-        String[] alices = cell.session("alice");
+        String[] alices = calls.session("alice");
         for (String instance : List.of("web/1", "web/1", "db/1", "mail/1")) {
-            cell.must("alice", "PUT", "/v1/services/" + instance, HERE, alices);
+            calls.must("alice", "PUT", "/v1/services/" + instance, HERE, alices);
         }
         operator("PUT", "/v1/files/ls/local/services/web/1", HERE);
         operator("DELETE", "/v1/nodes/ls/local/services/db?recursive=true", "");
@@ -162,18 +167,18 @@ final class AuditedCellTest {
 
     @Test
     void theFileOfAnAclIsFollowedThroughHandlesAndToTheEndOfItsSession() {
-        String[] closed = cell.session(OPERATOR);
-        String[] expired = cell.session(OPERATOR);
+        String[] closed = calls.session(OPERATOR);
+        String[] expired = calls.session(OPERATOR);
         operator("PUT", "/v1/files/ls/local/acl/closed?ephemeral=true", "", closed);
         operator("PUT", "/v1/files/ls/local/acl/closed?handle=" + handle("/ls/local/acl/closed", closed), "bob");
         operator("DELETE", "/v1/sessions/" + closed[1], "");
         operator("PUT", "/v1/files/ls/local/acl/expired?ephemeral=true", "", expired);
         String gone = "the cell change-acl-file /ls/test/acl/expired {}";
         for (int id = 1; id <= 3; id++) {
-            cell.replicas.replica(id).expireSession(expired[1]);
+            cell.replica(id).expireSession(expired[1]);
         }
         for (int id : List.of(1, 2, 3)) {
-            LocalReplicas.await("each replica has the line", () -> lines(id).contains(gone));
+            Waiting.until("each replica has the line", () -> lines(id).contains(gone));
         }
         String line = "operator change-acl-file /ls/test/acl/closed {}";
         assertEquals(List.of(line, line, line, "operator change-acl-file /ls/test/acl/expired {}", gone), newLines());
@@ -181,7 +186,7 @@ final class AuditedCellTest {
 
     @Test
     void aNewLeaderIsRecordedWithItsReason() {
-        int leader = cell.replicas.replica(cell.asked).status().leader();
+        int leader = cell.replica(calls.asked).status().leader();
         int next = leader % 3 + 1;
         operator("POST", "/v1/cell/leader", "{\"replica\":" + next + "}", "Lockservice-Reason", "repair");
         assertEquals(List.of("operator move-leader " + next + " {reason:repair}"), newLines());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Browser;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -33,16 +34,18 @@ class ConsoleHistoryTest {
             + " [...row.querySelectorAll(':scope > :nth-child(-n+3), code, small')].map(part => part.textContent)"
             + ".filter(Boolean).join(' ') || row.textContent).join('\\n')";
 
-    private static ConsoleCell cell;
+    private static LocalCell cell;
+    private static ConsoleCalls calls;
     private static Browser browser;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         browser = new Browser(directory);
-        cell = new ConsoleCell(directory);
-        cell.send("PUT", "/v1/files/ls/test/acl/owners?parents=true", "bob\n");
+        cell = new LocalCell(directory, 3, ConsoleCalls.prepare(directory)).started();
+        calls = new ConsoleCalls(cell);
+        calls.send("PUT", "/v1/files/ls/test/acl/owners?parents=true", "bob\n");
         // A new cell finishes its upgrade by itself, a moment after its first election.
-        cell.logIn(browser, "bob");
+        calls.logIn(browser, "bob");
         browser.go("history/ls/test/acl", "each file keeps 20 earlier versions");
     }
 
@@ -59,7 +62,7 @@ class ConsoleHistoryTest {
     @BeforeEach
     void logIn() {
         browser.show(1440, 900, "light");
-        cell.logIn(browser, "bob");
+        calls.logIn(browser, "bob");
     }
 
     @AfterEach
@@ -74,7 +77,7 @@ class ConsoleHistoryTest {
     }
 
     private static void put(String name, String content) throws Exception {
-        cell.send("PUT", "/v1/files" + inUrl(name) + "?parents=true", content);
+        calls.send("PUT", "/v1/files" + inUrl(name) + "?parents=true", content);
     }
 
     private static JsonObject write(String name, String content) {
@@ -82,11 +85,11 @@ class ConsoleHistoryTest {
     }
 
     private static void together(List<JsonObject> operations) throws Exception {
-        cell.send("POST", "/v1/txn", JsonObject.of("then", operations).encode());
+        calls.send("POST", "/v1/txn", JsonObject.of("then", operations).encode());
     }
 
     private static JsonObject node(String name) throws Exception {
-        return cell.send("GET", "/v1/nodes" + inUrl(name) + "?content=true", "");
+        return calls.send("GET", "/v1/nodes" + inUrl(name) + "?content=true", "");
     }
 
     private static String content(String name) throws Exception {
@@ -123,11 +126,11 @@ class ConsoleHistoryTest {
     @Test
     void theKeyboardTakesAFileBackToAVersionAndMarkupStaysText() throws Exception {
         String file = "odd/" + ODD;
-        cell.sendAs(ConsoleCell.ODD_USER, "PUT", "/v1/files" + inUrl(file) + "?parents=true", MARKUP + "\n");
+        calls.sendAs(ConsoleCalls.ODD_USER, "PUT", "/v1/files" + inUrl(file) + "?parents=true", MARKUP + "\n");
         put(file, "plain\n");
         browser.go("names" + inUrl(file), "Change ACLs");
         chooseByKeyboard("History");
-        browser.await("by " + ConsoleCell.ODD_USER);
+        browser.await("by " + ConsoleCalls.ODD_USER);
         browser.await("By the rule of /ls/test/config, each file keeps 20 earlier versions, with no time limit.");
         chooseByKeyboard("written " + ODD);
         awaitLines("1 − " + MARKUP, "1 + plain");
@@ -267,13 +270,13 @@ class ConsoleHistoryTest {
     void thoseWhoMaySetTheRuleAndEraseAHistory() throws Exception {
         put("team/key", "password");
         put("team/key", "gone");
-        cell.send("PUT", "/v1/acls" + inUrl("team") + "?recursive=true", "{\"change\":\"owners\"}");
+        calls.send("PUT", "/v1/acls" + inUrl("team") + "?recursive=true", "{\"change\":\"owners\"}");
         open("team/key");
         browser.button("Erase the history");
         browser.type("Reason", "a slip" + Browser.ENTER);
         browser.await("The history is erased.");
         awaitCount(".entry", 1);
-        cell.awaitAudited("erase-history", "\"principal\":\"bob\"", "a slip");
+        calls.awaitAudited("erase-history", "\"principal\":\"bob\"", "a slip");
         browser.click("//summary");
         browser.await("The version before this one is not available.");
         browser.await("gone");
@@ -298,14 +301,14 @@ class ConsoleHistoryTest {
         browser.type("Reason", "as before" + Browser.ENTER);
         browser.await("By the rule of /ls/test/config, each file keeps 20");
 
-        cell.send("PUT", "/v1/acls" + inUrl("team/key"), "{\"read\":\"owners\"}");
-        cell.logIn(browser, "carol");
+        calls.send("PUT", "/v1/acls" + inUrl("team/key"), "{\"read\":\"owners\"}");
+        calls.logIn(browser, "carol");
         browser.go("history" + inUrl("team/key"), "You may not read /ls/test/config/team/key.");
     }
 
     @Test
     void withoutAHistoryThePageSaysWhy() throws Exception {
-        cell.send("PUT", "/v1/files/ls/test/plain?parents=true", "text");
+        calls.send("PUT", "/v1/files/ls/test/plain?parents=true", "text");
         browser.go("history/ls/test/plain", "No rule keeps a history here; ask an operator if you need one.");
         awaitCount("main :is(button, [role=alert])", 0);
         browser.go("history/ls/test/nothing", "No file or directory has this name, and the history has none.");

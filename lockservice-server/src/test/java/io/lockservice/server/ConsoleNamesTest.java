@@ -1,6 +1,6 @@
 package io.lockservice.server;
 
-import static io.lockservice.server.ConsoleCell.SESSION;
+import static io.lockservice.server.ConsoleCalls.SESSION;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Browser;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -39,14 +41,16 @@ class ConsoleNamesTest {
     private static final String SAVED = "The file is saved.";
     private static final ZoneId ZONE = ZoneId.of("Asia/Kolkata");
 
-    private static ConsoleCell cell;
+    private static LocalCell cell;
+    private static ConsoleCalls calls;
     private static Browser browser;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         browser = new Browser(directory);
         browser.liveIn(ZONE);
-        cell = new ConsoleCell(directory);
+        cell = new LocalCell(directory, 3, ConsoleCalls.prepare(directory)).started();
+        calls = new ConsoleCalls(cell);
         put("acl/admins", "ada\n");
         put("acl/shop-team", "ada\nbob\n");
     }
@@ -64,7 +68,7 @@ class ConsoleNamesTest {
     @BeforeEach
     void logIn() {
         browser.show(1440, 900, "light");
-        cell.logIn(browser, "bob");
+        calls.logIn(browser, "bob");
     }
 
     @AfterEach
@@ -79,11 +83,11 @@ class ConsoleNamesTest {
     }
 
     private static JsonObject put(String name, String content) throws Exception {
-        return cell.send("PUT", "/v1/files/ls/test/" + inUrl(name) + "?parents=true", content);
+        return calls.send("PUT", "/v1/files/ls/test/" + inUrl(name) + "?parents=true", content);
     }
 
     private static JsonObject node(String name) throws Exception {
-        return cell.send("GET", "/v1/nodes/ls/test/" + inUrl(name) + "?content=true", "");
+        return calls.send("GET", "/v1/nodes/ls/test/" + inUrl(name) + "?content=true", "");
     }
 
     private static String content(String name) throws Exception {
@@ -91,7 +95,7 @@ class ConsoleNamesTest {
     }
 
     private static List<String> children(String name) throws Exception {
-        return cell.send("GET", "/v1/nodes/ls/test/" + name + "?children=true", "").getJsonArray("children").stream()
+        return calls.send("GET", "/v1/nodes/ls/test/" + name + "?children=true", "").getJsonArray("children").stream()
                 .map(each -> ((JsonObject) each).getString("name").substring(("/ls/test/" + name + "/").length()))
                 .toList();
     }
@@ -302,7 +306,7 @@ class ConsoleNamesTest {
         for (byte[] each : contents) {
             String encoded = Base64.getEncoder().encodeToString(each);
             JsonObject write = JsonObject.of("op", "write", "name", "/ls/test/raw", "contentBase64", encoded);
-            cell.send("POST", "/v1/txn", JsonObject.of("then", List.of(write)).encode());
+            calls.send("POST", "/v1/txn", JsonObject.of("then", List.of(write)).encode());
             open("raw");
             browser.await("an edit here would damage it");
             assertEquals("History\nDelete", browser.run("return document.querySelector('.choices').innerText"));
@@ -338,7 +342,7 @@ class ConsoleNamesTest {
         assertEquals("workers: 8\nretries: 6\n", content("race/limits.yaml"));
 
         edit("race/limits.yaml", "workers: 9\n");
-        cell.send("DELETE", "/v1/nodes/ls/test/race?recursive=true", "");
+        calls.send("DELETE", "/v1/nodes/ls/test/race?recursive=true", "");
         browser.await("This file was deleted while you edited it.");
         send("Save");
         browser.button("Create it again");
@@ -389,7 +393,7 @@ class ConsoleNamesTest {
     void aRefusedChangeSaysWhyAndKeepsTheText() throws Exception {
         put("guarded/file", "old");
         edit("guarded/file", "mine");
-        cell.send("PUT", "/v1/acls/ls/test/guarded/file", "{\"write\":\"admins\",\"change\":\"admins\"}");
+        calls.send("PUT", "/v1/acls/ls/test/guarded/file", "{\"write\":\"admins\",\"change\":\"admins\"}");
         browser.await("not you");
         send("Save");
         browser.await("Your text is still here.");
@@ -402,7 +406,7 @@ class ConsoleNamesTest {
         browser.awaitValue("document.querySelector('dialog [role=alert]')?.innerText.includes('admins')", "true");
         browser.click("//dialog//button[text()='Cancel']");
 
-        cell.send("PUT", "/v1/acls/ls/test/guarded/file", "{}");
+        calls.send("PUT", "/v1/acls/ls/test/guarded/file", "{}");
         // The editor moves when the ACLs above it go, and a click would miss it.
         browser.awaitValue(
                 "[...document.querySelectorAll('dd')].some(each => each.innerText.includes('admins'))", "false");
@@ -445,13 +449,13 @@ class ConsoleNamesTest {
         browser.await("/ls/test/trees/test is deleted.");
         assertEquals(List.of("test2"), children("trees"));
 
-        cell.lock("trees/test2/leader", cell.session("billing", "app-1"), "");
+        calls.lock("trees/test2/leader", calls.session("billing", "app-1"), "");
         open("trees/test2");
         browser.button("Delete");
         browser.await("The lock /ls/test/trees/test2/leader is in use.");
         browser.click("//dialog//button[text()='Cancel']");
 
-        cell.lock("trees/test2/file/part", cell.session("billing", "app-2"), "");
+        calls.lock("trees/test2/file/part", calls.session("billing", "app-2"), "");
         open("trees/test2/file");
         browser.await("stays");
         browser.awaitRows("part ");
@@ -478,25 +482,25 @@ class ConsoleNamesTest {
         browser.fill("Read", "");
         browser.fill("Write", "shop-team");
         browser.toggle("//input[@type='checkbox']");
-        cell.send("PUT", "/v1/acls/ls/test/teams/shop", "{\"change\":\"shop-team\"}");
+        calls.send("PUT", "/v1/acls/ls/test/teams/shop", "{\"change\":\"shop-team\"}");
         browser.type("Reason", "für den Shop" + Browser.ENTER);
         browser.await("the ACLs have changed to read: no ACL; write: no ACL; change: shop-team");
-        assertNull(cell.send("GET", "/v1/acls/ls/test/teams/shop", "").getString("write"));
+        assertNull(calls.send("GET", "/v1/acls/ls/test/teams/shop", "").getString("write"));
         submitDialog();
         browser.await("The ACLs are set.");
         browser.await("Write, lock\nshop-team");
-        JsonObject acls = cell.send("GET", "/v1/acls/ls/test/teams/shop/key", "");
+        JsonObject acls = calls.send("GET", "/v1/acls/ls/test/teams/shop/key", "");
         assertNull(acls.getString("read"));
         assertEquals("shop-team", acls.getString("write"));
         assertEquals("shop-team", acls.getString("change"));
-        cell.awaitAudited("set-acl", "\"principal\":\"bob\"", "\"reason\":\"für den Shop\"");
+        calls.awaitAudited("set-acl", "\"principal\":\"bob\"", "\"reason\":\"für den Shop\"");
 
-        cell.logIn(browser, "ada");
+        calls.logIn(browser, "ada");
         put("acl/sales", "");
         edit("acl/sales", "carol\n");
         browser.fill("Reason", "carol has joined");
         save();
-        cell.awaitAudited("change-acl-file", "carol has joined");
+        calls.awaitAudited("change-acl-file", "carol has joined");
     }
 
     @Test
@@ -505,11 +509,11 @@ class ConsoleNamesTest {
         open("again/file");
         browser.button("Set ACLs");
         browser.fill("Write", "admins");
-        cell.send("DELETE", "/v1/nodes/ls/test/again/file", "");
+        calls.send("DELETE", "/v1/nodes/ls/test/again/file", "");
         put("again/file", "");
         browser.type("Reason", "too late" + Browser.ENTER);
         browser.await("was deleted and created again");
-        assertNull(cell.send("GET", "/v1/acls/ls/test/again/file", "").getString("write"));
+        assertNull(calls.send("GET", "/v1/acls/ls/test/again/file", "").getString("write"));
         browser.click("//dialog//button[text()='Cancel']");
     }
 
@@ -521,7 +525,7 @@ class ConsoleNamesTest {
             IntStream.range(from, from + 100)
                     .forEach(i -> writes.add(
                             JsonObject.of("op", "write", "name", "/ls/test/many/f" + i, "content", "x".repeat(i))));
-            cell.send("POST", "/v1/txn", JsonObject.of("then", writes).encode());
+            calls.send("POST", "/v1/txn", JsonObject.of("then", writes).encode());
         }
         open("many");
         browser.awaitRows("deep/", "f0 ", "f1 ", "f10 ");
@@ -559,12 +563,12 @@ class ConsoleNamesTest {
 
     @Test
     void eventsNameTheirTimeAndClientAndEachHolderHasARow() throws Exception {
-        List<String> sessions = List.of(cell.session("<b>reader", "app-1"), cell.session("a second reader", "app-2"));
+        List<String> sessions = List.of(calls.session("<b>reader", "app-1"), calls.session("a second reader", "app-2"));
         for (int i = 0; i < sessions.size(); i++) {
             String fields = "{\"mode\":\"shared\",\"note\":\"part " + i + "\"}";
-            cell.send("PUT", "/v1/locks/ls/test/shared/index", fields, SESSION, sessions.get(i));
+            calls.send("PUT", "/v1/locks/ls/test/shared/index", fields, SESSION, sessions.get(i));
         }
-        cell.logIn(browser, "ada");
+        calls.logIn(browser, "ada");
         browser.go("locks", "part 1");
         browser.fill("Name, holder, machine", "shared/");
         browser.button("Note");
@@ -573,8 +577,8 @@ class ConsoleNamesTest {
         browser.checkAndSave("shared");
 
         JsonObject before = put("shared/mark", "");
-        cell.send("DELETE", "/v1/sessions/" + sessions.get(0), "");
-        JsonObject released = cell.send(
+        calls.send("DELETE", "/v1/sessions/" + sessions.get(0), "");
+        JsonObject released = calls.send(
                         "GET",
                         "/v1/events?name=/ls/test/shared/index&waitMs=1&since=" + before.getLong("modifiedRevision"),
                         "")
@@ -590,19 +594,19 @@ class ConsoleNamesTest {
     void aSaveOutlivesTheLeader() throws Exception {
         put("failover/file", "old");
         edit("failover/file", "mine");
-        cell.send("POST", "/v1/cell/leader", "{\"replica\":2}");
-        cell.replicas.stop(3, 2);
+        calls.send("POST", "/v1/cell/leader", "{\"replica\":2}");
+        cell.stop(3, 2);
         try {
             send("Save");
             browser.await("Saving…");
             browser.await("The cell has no leader.");
             assertEquals("mine", draft());
         } finally {
-            cell.replicas.start(3);
+            cell.start(3);
         }
         browser.await(SAVED);
-        cell.replicas.start(2);
-        cell.replicas.awaitReady(1, 2, 3);
+        cell.start(2);
+        cell.awaitReady(1, 2, 3);
         assertEquals("mine", content("failover/file"));
         assertEquals(2, node("failover/file").getInteger("contentGeneration"));
     }
@@ -646,12 +650,12 @@ class ConsoleNamesTest {
                         location /cell/ { proxy_pass %2$s/; proxy_set_header Host $http_host; }
                     }
                 }""".formatted(
-                        address, cell.replicas.replica(1).url()));
+                        address, cell.replica(1).url()));
         Process proxy = Programs.start(
                 List.of(nginx.toString(), "-p", directory.toString(), "-c", "nginx.conf", "-e", "error.log"),
                 directory.resolve("nginx.out"));
         try {
-            LocalReplicas.await("nginx listens", () -> Files.exists(directory.resolve("nginx.pid")));
+            Waiting.until("nginx listens", () -> Files.exists(directory.resolve("nginx.pid")));
             String file = "proxied/" + ODD;
             put(file, "old");
             browser.open("http://" + address + "/");
@@ -677,7 +681,7 @@ class ConsoleNamesTest {
         List<JsonObject> creations = Stream.of("tree", "tree/branch", "tree/branch/leaf")
                 .map(each -> JsonObject.of("op", "create", "name", "/ls/test/" + each))
                 .toList();
-        cell.send("POST", "/v1/txn", JsonObject.of("then", creations).encode());
+        calls.send("POST", "/v1/txn", JsonObject.of("then", creations).encode());
         open("tree");
         browser.await("Below this file");
         browser.awaitRows("branch/");

@@ -1,12 +1,14 @@
 package io.lockservice.server;
 
 import static io.lockservice.process.Browser.IMAGES;
-import static io.lockservice.server.ConsoleCell.SESSION;
+import static io.lockservice.server.ConsoleCalls.SESSION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Browser;
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
 import java.nio.file.Path;
@@ -38,18 +40,20 @@ class ConsoleServicesTest {
     private static final String ODD = "<b>\"it's\" 100%25 #1?a=b&c+d,ü";
 
     private static final CheckedPorts ports = new CheckedPorts();
-    private static ConsoleCell cell;
+    private static LocalCell cell;
+    private static ConsoleCalls calls;
     private static Browser browser;
     private static String session;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         browser = new Browser(directory);
-        cell = new ConsoleCell(directory);
-        session = cell.session("programs", "app-1");
+        cell = new LocalCell(directory, 3, ConsoleCalls.prepare(directory)).started();
+        calls = new ConsoleCalls(cell);
+        session = calls.session("programs", "app-1");
         fillWithMany();
         fillWithTrouble();
-        cell.logIn(browser, "ada");
+        calls.logIn(browser, "ada");
     }
 
     @AfterAll
@@ -90,7 +94,7 @@ class ConsoleServicesTest {
         }
         for (int from = 0; from < operations.size(); from += MOST_OPERATIONS) {
             List<JsonObject> some = operations.subList(from, Math.min(operations.size(), from + MOST_OPERATIONS));
-            cell.send("POST", "/v1/txn", JsonObject.of("then", some).encode());
+            calls.send("POST", "/v1/txn", JsonObject.of("then", some).encode());
         }
     }
 
@@ -104,21 +108,21 @@ class ConsoleServicesTest {
 
     /** These names come last in the cell's own order. */
     private static void fillWithTrouble() throws Exception {
-        cell.registerChecked("web/a", ports.answering(200), "blue");
-        cell.registerChecked("web/b", ports.answering(503), "blue", "canary");
-        cell.registerChecked("web/c", ports.refusing());
+        calls.registerChecked("web/a", ports.answering(200), "blue");
+        calls.registerChecked("web/b", ports.answering(503), "blue", "canary");
+        calls.registerChecked("web/c", ports.refusing());
         register("web/d", instance("10.3.0.1", "up"));
-        cell.send("PUT", "/v1/services/web/d/drain", "{\"reason\":\"new kernel\"}");
+        calls.send("PUT", "/v1/services/web/d/drain", "{\"reason\":\"new kernel\"}");
         register("web/e", instance("10.3.0.2", "up"));
-        cell.send("PUT", "/v1/services/web/e/drain", "{}");
-        cell.send("DELETE", "/v1/services/web/e", "");
+        calls.send("PUT", "/v1/services/web/e/drain", "{}");
+        calls.send("DELETE", "/v1/services/web/e", "");
         register("video/a", instance("10.3.0.3", "up"));
         register("video/b", instance("fd00::4", "draining"));
         register("x-down/a", instance("10.3.0.5", "down"));
         register("y-lost/a", instance("10.3.0.6", "up"));
         // A replica remembers only a service that it has seen.
-        cell.send("GET", "/v1/services/y-lost", "");
-        cell.send("DELETE", "/v1/services/y-lost/a", "");
+        calls.send("GET", "/v1/services/y-lost", "");
+        calls.send("DELETE", "/v1/services/y-lost/a", "");
     }
 
     private static JsonObject instance(String address, String status) {
@@ -126,7 +130,7 @@ class ConsoleServicesTest {
     }
 
     private static void register(String name, JsonObject instance) throws Exception {
-        cell.send("PUT", "/v1/services/" + name, instance.encode(), SESSION, session);
+        calls.send("PUT", "/v1/services/" + name, instance.encode(), SESSION, session);
     }
 
     private static String inUrl(String text) {
@@ -251,7 +255,7 @@ class ConsoleServicesTest {
         browser.run("performance.clearResourceTimings()");
         String sizes = "performance.getEntriesByType('resource').filter(each => each.name.includes('/services/big'))"
                 + ".map(each => each.decodedBodySize)";
-        LocalReplicas.await(
+        Waiting.until(
                 "the page has asked again",
                 () -> !browser.run("return " + sizes + ".length").equals("0"));
         assertEquals("true", browser.run("return " + sizes + ".every(size => size < 200)"));
@@ -274,14 +278,14 @@ class ConsoleServicesTest {
         assertEquals("a is drained.", focused("innerText"));
         assertEquals(
                 0,
-                cell.send("GET", "/v1/services/web", "")
+                calls.send("GET", "/v1/services/web", "")
                         .getJsonArray("instances")
                         .size());
-        cell.awaitAudited("\"drain\"", "/services/web/a", "läuft heiß");
+        calls.awaitAudited("\"drain\"", "/services/web/a", "läuft heiß");
 
         confirm("Undo drain: a", "cool again");
         browser.awaitRows("b", "c", "d", "e absent", "a up");
-        cell.awaitAudited("\"undrain\"", "/services/web/a", "cool again");
+        calls.awaitAudited("\"undrain\"", "/services/web/a", "cool again");
         confirm("Undo drain: e", "scrapped");
         browser.awaitRows("b", "c", "d", "a up");
     }
@@ -307,7 +311,7 @@ class ConsoleServicesTest {
         browser.go("services/big", "pod-2999");
         browser.click("//button[@aria-label='Drain: pod-2999']");
         browser.type("Reason", "it comes");
-        cell.send(
+        calls.send(
                 "PUT",
                 "/v1/files" + DIRECTORY + "/big/pod-2999",
                 instance("10.2.11.249", "up").encode());
@@ -362,7 +366,7 @@ class ConsoleServicesTest {
     void aRefusalStaysInTheDialog() throws Exception {
         browser.go("services/video", "Drain");
         browser.click("//button[@aria-label='Drain: b']");
-        cell.send("DELETE", "/v1/services/video/b", "");
+        calls.send("DELETE", "/v1/services/video/b", "");
         browser.type("Reason", "too late" + Browser.ENTER);
         browser.await("the service 'video' has no instance 'b'");
         assertEquals("too late", focused("value"));
@@ -372,7 +376,7 @@ class ConsoleServicesTest {
     @Test
     @Order(11)
     void withoutAnAclOnlyOperatorsDrain() throws Exception {
-        cell.logIn(browser, "bob");
+        calls.logIn(browser, "bob");
         browser.go("services/web", "can drain an instance or undo a drain. bob is neither.");
         assertEquals("0", browser.run("return document.querySelectorAll('tbody button').length"));
         browser.save(IMAGES.resolve("service-bob-light.png"));
@@ -381,7 +385,7 @@ class ConsoleServicesTest {
     @Test
     @Order(12)
     void withoutALeaderThePagesShowWhatTheReplicaKnows() throws Exception {
-        cell.replicas.stop(2, 3);
+        cell.stop(2, 3);
         browser.await("The cell has no leader.");
         browser.go("services?search=web", "1 service\n");
         browser.go("services/web", "new kernel");

@@ -1,11 +1,12 @@
 package io.lockservice.server;
 
 import static io.lockservice.process.Browser.IMAGES;
-import static io.lockservice.server.ConsoleCell.SESSION;
+import static io.lockservice.server.ConsoleCalls.SESSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Browser;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -33,31 +34,33 @@ class ConsoleTeamsTest {
 
     private static final CheckedPorts ports = new CheckedPorts();
     private static Backend flapping;
-    private static ConsoleCell cell;
+    private static LocalCell cell;
+    private static ConsoleCalls calls;
     private static Browser browser;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         browser = new Browser(directory);
-        cell = new ConsoleCell(directory);
+        cell = new LocalCell(directory, 3, ConsoleCalls.prepare(directory)).started();
+        calls = new ConsoleCalls(cell);
         flapping = new Backend("flapping", "127.0.0.1");
-        cell.send("PUT", "/v1/files/ls/test/acl/a?parents=true", "bob\ndave\n");
-        cell.send("PUT", "/v1/files/ls/test/acl/b", "carol\n");
-        cell.send("PUT", "/v1/files/ls/test/acl/nobody", "");
+        calls.send("PUT", "/v1/files/ls/test/acl/a?parents=true", "bob\ndave\n");
+        calls.send("PUT", "/v1/files/ls/test/acl/b", "carol\n");
+        calls.send("PUT", "/v1/files/ls/test/acl/nobody", "");
         rule("/a", "a", "a");
         rule("/a/reports", "a,b", "a");
         rule("/services/a-*", "a,b", "a");
         rule("/b", "b", "b");
         rule("/services/b-*", "b", "b");
         rule("", "nobody", "nobody");
-        cell.send("PUT", "/v1/files/ls/test/a/web.yaml", "pool: 20\n");
-        cell.registerChecked("a-web/vm1", flapping.port(), "blue");
-        cell.registerChecked("a-web/vm2", ports.answering(200), "blue");
-        cell.registerChecked("a-web/vm3", ports.answering(200), "green");
-        cell.registerChecked("a-mail/vm1", ports.refusing());
-        cell.registerChecked("b-api/vm1", ports.refusing());
+        calls.send("PUT", "/v1/files/ls/test/a/web.yaml", "pool: 20\n");
+        calls.registerChecked("a-web/vm1", flapping.port(), "blue");
+        calls.registerChecked("a-web/vm2", ports.answering(200), "blue");
+        calls.registerChecked("a-web/vm3", ports.answering(200), "green");
+        calls.registerChecked("a-mail/vm1", ports.refusing());
+        calls.registerChecked("b-api/vm1", ports.refusing());
         browser.show(1280, 800, "light");
-        cell.logIn(browser, "bob");
+        calls.logIn(browser, "bob");
     }
 
     @AfterAll
@@ -86,17 +89,17 @@ class ConsoleTeamsTest {
 
     private static void rule(String name, String readers, String owners) throws Exception {
         JsonObject acls = JsonObject.of("read", readers, "write", owners, "change", owners);
-        cell.send("PUT", "/v1/acl-rules/ls/test" + name, acls.encode());
+        calls.send("PUT", "/v1/acl-rules/ls/test" + name, acls.encode());
     }
 
     private static String session(String who, String client, String host) throws Exception {
         JsonObject fields = JsonObject.of("client", client, "leaseMs", 3_600_000);
-        return cell.sendAs(who, "POST", "/v1/sessions", fields.encode(), "Lockservice-Host", host)
+        return calls.sendAs(who, "POST", "/v1/sessions", fields.encode(), "Lockservice-Host", host)
                 .getString("session");
     }
 
     private static void lock(String who, String name, String session) throws Exception {
-        cell.sendAs(who, "PUT", "/v1/locks/ls/test/" + name, "{\"waitMs\":1,\"keepPlace\":true}", SESSION, session);
+        calls.sendAs(who, "PUT", "/v1/locks/ls/test/" + name, "{\"waitMs\":1,\"keepPlace\":true}", SESSION, session);
     }
 
     /** Checks the page on a phone and on a laptop, and saves a picture of each. */
@@ -136,8 +139,8 @@ class ConsoleTeamsTest {
     @Test
     @Order(2)
     void aFieldLeadsToWhatNoRuleNames() throws Exception {
-        cell.send("PUT", "/v1/files/ls/test/shared/motd?parents=true", "closed on Friday");
-        cell.send("PUT", "/v1/acls/ls/test/shared/motd", "{\"read\":\"a\",\"write\":\"nobody\"}");
+        calls.send("PUT", "/v1/files/ls/test/shared/motd?parents=true", "closed on Friday");
+        calls.send("PUT", "/v1/acls/ls/test/shared/motd", "{\"read\":\"a\",\"write\":\"nobody\"}");
         for (String typed : List.of("shared/motd", " /shared//motd/ ", "/ls/local/shared/motd")) {
             browser.go("names/ls/test/b", "You may not read /ls/test/b.");
             browser.type("Go to a directory", typed + Browser.ENTER);
@@ -165,12 +168,12 @@ class ConsoleTeamsTest {
         String large = JsonObject.of("address", "127.0.0.1", "port", 80, "tags", List.of("x".repeat(250_000)))
                 .encode();
         for (int i = 0; i < 17; i++) {
-            cell.send("PUT", "/v1/files/ls/test/services/a-large/" + i + "?parents=true", large);
+            calls.send("PUT", "/v1/files/ls/test/services/a-large/" + i + "?parents=true", large);
         }
         browser.reload();
         browser.go("services", "The instances of a-large do not fit into a reply");
         browser.awaitRows("a-mail none up", "a-web all up");
-        cell.send("DELETE", "/v1/nodes/ls/test/services/a-large?recursive=true", "");
+        calls.send("DELETE", "/v1/nodes/ls/test/services/a-large?recursive=true", "");
         browser.reload();
     }
 
@@ -188,11 +191,11 @@ class ConsoleTeamsTest {
         check("sessions");
         browser.go("sessions/" + stuck, "Only operators and the principal that opened a session");
 
-        cell.logIn(browser, "carol");
+        calls.logIn(browser, "carol");
         browser.go("locks/ls/test/a/reports/nightly", "carol is neither.");
         assertAbsent("Release by force");
 
-        cell.logIn(browser, "bob");
+        calls.logIn(browser, "bob");
         browser.go("locks/ls/test/a/reports/nightly", "Release by force");
         browser.await("batch-2.example.com");
         check("stuck-lock");
@@ -234,8 +237,8 @@ class ConsoleTeamsTest {
     @Test
     @Order(5)
     void aTeamDrainsForMaintenanceButCannotUndoAnOperatorsDrain() throws Exception {
-        cell.send("PUT", WEB + "vm2/drain", "{\"reason\":\"new kernel\"}");
-        cell.sendAs("dave", "PUT", WEB + "vm3/drain", "{\"reason\":\"new disk\"}");
+        calls.send("PUT", WEB + "vm2/drain", "{\"reason\":\"new kernel\"}");
+        calls.sendAs("dave", "PUT", WEB + "vm3/drain", "{\"reason\":\"new disk\"}");
         browser.go("services/a-web", "new disk");
         browser.button("Drain an absent id");
         browser.type("Id of the instance", "vm4");
@@ -259,7 +262,7 @@ class ConsoleTeamsTest {
         browser.type("Reason", "it is warm" + Browser.ENTER);
         browser.await("Nobody has drained it.");
 
-        cell.logIn(browser, "carol");
+        calls.logIn(browser, "carol");
         browser.go("services/a-web", "carol is neither.");
         assertAbsent("Undo drain");
     }
@@ -267,7 +270,7 @@ class ConsoleTeamsTest {
     @Test
     @Order(6)
     void noAclShutsOutAnOperator() {
-        cell.logIn(browser, "ada");
+        calls.logIn(browser, "ada");
         browser.go("", "2 services have no instance up: a-mail, b-api");
         browser.go("names/ls/test/a/web.yaml", "Change ACLs");
         assertAbsent("not you");
@@ -276,9 +279,9 @@ class ConsoleTeamsTest {
     @Test
     @Order(6)
     void anOperatorIsToldThatTheTeamsDrainComesBack() throws Exception {
-        cell.sendAs("dave", "PUT", WEB + "vm9/drain", "{\"reason\":\"new fan\",\"absent\":true}");
-        cell.send("PUT", WEB + "vm9/drain", "{\"reason\":\"new rack\",\"absent\":true}");
-        cell.logIn(browser, "ada");
+        calls.sendAs("dave", "PUT", WEB + "vm9/drain", "{\"reason\":\"new fan\",\"absent\":true}");
+        calls.send("PUT", WEB + "vm9/drain", "{\"reason\":\"new rack\",\"absent\":true}");
+        calls.logIn(browser, "ada");
         browser.go("services/a-web/vm9", "new rack");
         browser.button("Undo drain");
         browser.await("It stays drained, because its team's drain comes back: new fan");
@@ -309,7 +312,7 @@ class ConsoleTeamsTest {
                 writes.add(JsonObject.of(
                         "op", "write", "name", "/ls/test/b/f%03d".formatted(i), "content", "", "ephemeral", true));
             }
-            cell.send("POST", "/v1/txn", JsonObject.of("then", writes).encode(), SESSION, session);
+            calls.send("POST", "/v1/txn", JsonObject.of("then", writes).encode(), SESSION, session);
         }
         browser.go("sessions/" + session, "/ls/test/b/f000");
         browser.await("search-1");
@@ -333,11 +336,11 @@ class ConsoleTeamsTest {
     @Test
     @Order(10)
     void withoutAMajorityItShowsWhatItsReplicaKnows() throws Exception {
-        cell.logIn(browser, "bob");
+        calls.logIn(browser, "bob");
         // Replica 1 is then a follower, which knows least about the others.
-        cell.send("POST", "/v1/cell/leader", "{\"replica\":2}");
+        calls.send("POST", "/v1/cell/leader", "{\"replica\":2}");
         browser.go("", "Replica 2\nepoch");
-        cell.replicas.stop(3, 2);
+        cell.stop(3, 2);
         browser.await("The cell has no leader.");
         browser.await("Replica 2 does not answer.");
         browser.await("Replica 3 does not answer.");
@@ -360,10 +363,10 @@ class ConsoleTeamsTest {
     @Test
     @Order(11)
     void itWarnsOfChecksThatNoReplicaCanRun() throws Exception {
-        cell.replicas.stop(1, 2, 3);
-        cell.replicas.configure("security: {tokens: tokens.txt, operators: [ada]}\n");
-        cell.replicas.start(1, 2, 3);
-        cell.replicas.awaitReady(1, 2, 3);
+        cell.stop(1, 2, 3);
+        cell.configure("security: {tokens: tokens.txt, operators: [ada]}\n");
+        cell.start(1, 2, 3);
+        cell.awaitReady(1, 2, 3);
         browser.go("", "The cell cannot check 5 instances.");
         check("unchecked-overview");
         browser.go("services/a-web", "The check does not run");

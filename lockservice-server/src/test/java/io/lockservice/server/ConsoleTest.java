@@ -3,7 +3,9 @@ package io.lockservice.server;
 import static io.lockservice.process.Browser.IMAGES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Browser;
+import io.lockservice.process.Waiting;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -19,18 +21,20 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 class ConsoleTest {
-    private static ConsoleCell cell;
+    private static LocalCell cell;
+    private static ConsoleCalls calls;
     private static Browser browser;
     private static String billing;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         browser = new Browser(directory);
-        cell = new ConsoleCell(directory);
-        billing = cell.session("billing", "app-1");
+        cell = new LocalCell(directory, 3, ConsoleCalls.prepare(directory)).started();
+        calls = new ConsoleCalls(cell);
+        billing = calls.session("billing", "app-1");
         fill();
         browser.show(1440, 800, "light");
-        browser.open(cell.replicas.replica(1).url());
+        browser.open(cell.replica(1).url());
         browser.await("Who are you?");
         browser.check("the login");
         browser.type("Token", "wrong" + Browser.ENTER);
@@ -53,22 +57,22 @@ class ConsoleTest {
     }
 
     private static void fill() throws Exception {
-        String reports = cell.session("reports", "app-2");
-        String nightly = cell.session("nightly", "batch-1");
-        cell.lock("billing/leader", billing, "pid 4121");
-        cell.lock("billing/leader", reports, "");
-        cell.lock("billing/leader", nightly, "");
-        cell.lock("jobs/nightly", nightly, "step 3 of 5");
-        cell.lock("reports/leader", reports, "pid 977");
+        String reports = calls.session("reports", "app-2");
+        String nightly = calls.session("nightly", "batch-1");
+        calls.lock("billing/leader", billing, "pid 4121");
+        calls.lock("billing/leader", reports, "");
+        calls.lock("billing/leader", nightly, "");
+        calls.lock("jobs/nightly", nightly, "step 3 of 5");
+        calls.lock("reports/leader", reports, "pid 977");
         String files = "/v1/files/ls/local/";
-        cell.send(
+        calls.send(
                 "PUT",
                 files + "billing/config?parents=true",
                 "{\"currency\":\"EUR\",\"workers\":[4,8],\"trial\":false}");
-        cell.send("PUT", files + "billing/motd", "The ledger closes at six.\n");
-        cell.send("PUT", files + "billing/key", "\u0000\u0001binary\u0002");
-        cell.send("PUT", files + "acl/billing-team?parents=true", "ada\n");
-        cell.send("PUT", "/v1/acls/ls/local/billing/config", "{\"write\":\"billing-team\"}");
+        calls.send("PUT", files + "billing/motd", "The ledger closes at six.\n");
+        calls.send("PUT", files + "billing/key", "\u0000\u0001binary\u0002");
+        calls.send("PUT", files + "acl/billing-team?parents=true", "ada\n");
+        calls.send("PUT", "/v1/acls/ls/local/billing/config", "{\"write\":\"billing-team\"}");
     }
 
     @Test
@@ -101,7 +105,7 @@ class ConsoleTest {
         String focused = "return document.activeElement.id";
         browser.go("locks", "step 3 of 5");
         // A new page takes the focus a moment after it is shown.
-        LocalReplicas.await("the page has the focus", () -> browser.run(focused).equals("main"));
+        Waiting.until("the page has the focus", () -> browser.run(focused).equals("main"));
         browser.run("document.querySelector('a').focus()");
         assertEquals("Skip to the page", browser.run("return document.activeElement.innerText"));
         browser.press(Browser.ENTER);
@@ -119,7 +123,7 @@ class ConsoleTest {
         browser.click("//dialog//button[@type='submit']");
         browser.await("Released. It was held by nightly on 127.0.0.1.");
         browser.await("Nobody holds this lock.");
-        cell.awaitAudited("\"reason\":\"hängt seit drei Uhr\"");
+        calls.awaitAudited("\"reason\":\"hängt seit drei Uhr\"");
         // The file of the lock is deleted with it, and the browser mentions each reply that says so.
         assertEquals(
                 List.of(),
@@ -140,28 +144,28 @@ class ConsoleTest {
     @Order(5)
     void itSaysWhenTheCellIsGoneAndComesBackByItself() throws Exception {
         browser.go("", "The cell is healthy");
-        cell.replicas.stop(2, 3);
+        cell.stop(2, 3);
         browser.await("The cell has no leader.");
         browser.save(IMAGES.resolve("leaderless-light.png"));
-        cell.replicas.start(2, 3);
+        cell.start(2, 3);
         browser.await("The cell is healthy");
-        cell.replicas.stop(1);
+        cell.stop(1);
         browser.await("Replica 1 does not answer.");
         browser.check("the page without its replica");
         browser.save(IMAGES.resolve("away-light.png"));
-        cell.replicas.start(1);
+        cell.start(1);
         browser.await("The cell is healthy");
     }
 
     @Test
     @Order(6)
     void anOperatorSeesTheWarningsOfTheCheck() throws Exception {
-        cell.send("PUT", "/v1/acls/ls/local/billing/motd", "{\"read\":\"billing-team,<b>sales\"}");
-        cell.replicas.configure("security: {tokens: tokens.txt, operators: [ada], mode: open}\n");
-        cell.replicas.stop(1);
-        cell.replicas.start(1);
-        cell.replicas.awaitReady(1);
-        cell.replicas.send(1, "GET", "/v1/whoami", "", "User-Agent", "nightly/1.0");
+        calls.send("PUT", "/v1/acls/ls/local/billing/motd", "{\"read\":\"billing-team,<b>sales\"}");
+        cell.configure("security: {tokens: tokens.txt, operators: [ada], mode: open}\n");
+        cell.stop(1);
+        cell.start(1);
+        cell.awaitReady(1);
+        cell.send(1, "GET", "/v1/whoami", "", "User-Agent", "nightly/1.0");
         browser.go("names/ls/test/billing/motd", "billing-team, <b>sales");
         browser.go("", "nightly/1.0");
         browser.await("the ACL '<b>sales', which has no file");

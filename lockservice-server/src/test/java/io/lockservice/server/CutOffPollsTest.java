@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ final class CutOffPollsTest {
 
     @Test
     void aPollWithoutNewsNeedsALeader(@TempDir Path directory) throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, "")) {
+        try (LocalCell cell = new LocalCell(directory, 3, "")) {
             cell.start(1);
             for (String poll : List.of(SERVICE, EVENTS + 1)) {
                 assertEquals(

@@ -15,12 +15,14 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.local.LocalCell;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import io.lockservice.log.Member;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.DifferingLog;
 import io.lockservice.server.driver.ReplicaDiverged;
@@ -53,7 +55,7 @@ final class DifferingStateTest {
 
     @Test
     void theOnlyReplicaOfACellKeepsServingAndReportsTheDifference() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, COMPARING)) {
+        try (LocalCell cell = new LocalCell(directory, 1, COMPARING)) {
             differingLog(cell.data(1), List.of());
             for (int start = 1; start <= 2; start++) {
                 cell.start(1);
@@ -63,7 +65,7 @@ final class DifferingStateTest {
                         cell.send(1, "PUT", "/v1/files/ls/test/f" + start, "x").statusCode());
                 String health = cell.send(1, "GET", "/health/ready", "").body();
                 assertTrue(health.contains("\"ready\":true") && health.contains("not what a majority had"), health);
-                LocalReplicas.await(
+                Waiting.until(
                         "it is written down", () -> Files.exists(cell.data(1).resolve("differs")));
                 assertFalse(cell.stopped().isDone());
                 cell.stop(1);
@@ -74,12 +76,12 @@ final class DifferingStateTest {
 
     @Test
     void anOperatorAcceptsTheStateAsItIs() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, COMPARING)) {
+        try (LocalCell cell = new LocalCell(directory, 1, COMPARING)) {
             differingLog(cell.data(1), List.of());
             cell.start(1);
             cell.awaitReady(1);
             Path mark = cell.data(1).resolve("differs");
-            LocalReplicas.await("it is written down", () -> Files.exists(mark));
+            Waiting.until("it is written down", () -> Files.exists(mark));
             assertEquals(200, cell.send(1, "GET", "/v1/cell/checkpoint", "").statusCode());
             cell.stop(1);
             Files.delete(mark);
@@ -93,7 +95,7 @@ final class DifferingStateTest {
 
     @Test
     void aReplicaOfSeveralStopsAndRecordsTheDifference() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, COMPARING + SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 3, COMPARING + SOON)) {
             differingLog(cell.data(1), List.of(other(2), other(3)));
             cell.start(1);
             assertInstanceOf(ReplicaDiverged.class, cell.stopped().get(30, TimeUnit.SECONDS));
@@ -101,7 +103,7 @@ final class DifferingStateTest {
             cell.stop(1);
             // The other replicas are stopped, so this one may have the only data.
             cell.start(1);
-            LocalReplicas.await("it goes on", () -> cell.replica(1).status().appliedSlot() > DifferingLog.EVERY_SLOTS);
+            Waiting.until("it goes on", () -> cell.replica(1).status().appliedSlot() > DifferingLog.EVERY_SLOTS);
             assertFalse(cell.stopped().isDone());
             expectOwnData(cell, 1);
         }
@@ -110,13 +112,13 @@ final class DifferingStateTest {
     /** Only the state is replaced; the log and the vote are still valid. */
     @Test
     void itTakesTheStateOfTheOthersAndKeepsItsVote() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 3, SOON)) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             assertEquals(
                     201, cell.send(1, "PUT", "/v1/files/ls/test/f", "right").statusCode());
             long revision = cell.replica(1).status().revision();
-            LocalReplicas.await("3 has it", () -> cell.replica(3).status().revision() >= revision);
+            Waiting.until("3 has it", () -> cell.replica(3).status().revision() >= revision);
             long slot = cell.replica(3).status().appliedSlot();
             cell.stop(3);
             long data = spoil(cell, List.of(1, 2, 3), 3, slot, slot);
@@ -130,7 +132,7 @@ final class DifferingStateTest {
             assertFalse(Files.exists(cell.data(3).resolve("state-of-others")));
             expectOwnData(cell, 3);
             cell.stop(1);
-            LocalReplicas.await(
+            Waiting.until(
                     "2 and 3 are a majority", () -> cell.replica(3).status().ready());
             assertEquals(200, cell.send(3, "PUT", "/v1/files/ls/test/f", "on").statusCode());
             cell.stop(3);
@@ -143,7 +145,7 @@ final class DifferingStateTest {
     /** Like an upgrade with a bug, with a supervisor that restarts each replica. */
     @Test
     void ifAllDifferTheCellContinuesWithEveryAcknowledgedWrite() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 3, SOON)) {
             cell.start(1, 2, 3);
             cell.awaitReady(1);
             assertEquals(201, cell.send(1, "PUT", "/v1/files/ls/test/f", "kept").statusCode());
@@ -165,7 +167,7 @@ final class DifferingStateTest {
 
     @Test
     void doesNotUseCheckpointsOfTheWrongStateAgain() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 1, SOON)) {
             cell.start(1);
             cell.awaitReady(1);
             assertEquals(201, cell.send(1, "PUT", "/v1/files/ls/test/f", "kept").statusCode());
@@ -173,7 +175,7 @@ final class DifferingStateTest {
             assertEquals(
                     201, cell.send(1, "PUT", "/v1/files/ls/test/g", "later").statusCode());
             long laterSlot = foundSlot + 1;
-            LocalReplicas.await("it is applied", () -> cell.replica(1).status().appliedSlot() >= laterSlot);
+            Waiting.until("it is applied", () -> cell.replica(1).status().appliedSlot() >= laterSlot);
             cell.stop(1);
             spoil(cell, List.of(1), 1, laterSlot, foundSlot);
             for (int start = 1; start <= 2; start++) {
@@ -184,7 +186,7 @@ final class DifferingStateTest {
                             200,
                             cell.send(1, "GET", "/v1/files/ls/test/" + name, "").statusCode());
                 }
-                LocalReplicas.await(
+                Waiting.until(
                         "it is right again", () -> !Files.exists(cell.data(1).resolve("differs")));
                 cell.stop(1);
             }
@@ -195,7 +197,7 @@ final class DifferingStateTest {
     @Test
     void ifAllDifferNoReplicaCopiesAWrongState() throws Exception {
         String mistake = COMPARING + SOON + "files: {maxContentBytes: 262144}\n";
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, mistake)) {
+        try (LocalCell cell = new LocalCell(directory, 3, mistake)) {
             logWithALargeFile(cell);
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
@@ -230,7 +232,7 @@ final class DifferingStateTest {
     /** The limit applies to new files only. */
     @Test
     void aLowerSizeLimitKeepsTheFilesOfTheOnlyReplica() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, COMPARING + "files: {maxContentBytes: 1048576}\n")) {
+        try (LocalCell cell = new LocalCell(directory, 1, COMPARING + "files: {maxContentBytes: 1048576}\n")) {
             cell.start(1);
             cell.awaitReady(1);
             assertEquals(
@@ -253,7 +255,7 @@ final class DifferingStateTest {
         }
     }
 
-    private static int large(LocalReplicas cell, int id) throws Exception {
+    private static int large(LocalCell cell, int id) throws Exception {
         return cell.send(id, "GET", "/v1/files/ls/test/large?consistency=stale", "")
                 .statusCode();
     }
@@ -262,7 +264,7 @@ final class DifferingStateTest {
      * Three replicas have a file that version 1 wrote, whose size counts when it is applied, and a comparison with the
      * state that has it. Each has found that its own state lacks it.
      */
-    private static void logWithALargeFile(LocalReplicas cell) throws IOException {
+    private static void logWithALargeFile(LocalCell cell) throws IOException {
         Request.Write write = new Request.Transaction(
                 List.of(),
                 List.of(new Request.WriteFile(
@@ -300,7 +302,7 @@ final class DifferingStateTest {
         }
     }
 
-    private static void expectOwnData(LocalReplicas cell, int id) throws IOException {
+    private static void expectOwnData(LocalCell cell, int id) throws IOException {
         try (java.util.stream.Stream<Path> files = Files.list(cell.data(id))) {
             assertEquals(
                     List.of(),
@@ -333,7 +335,7 @@ final class DifferingStateTest {
     }
 
     /** Gives a replica an empty state as a checkpoint of {@code slot}, and returns the incarnation of its data. */
-    private static long spoil(LocalReplicas cell, List<Integer> members, int id, long slot, long foundSlot)
+    private static long spoil(LocalCell cell, List<Integer> members, int id, long slot, long foundSlot)
             throws IOException {
         try (DataDirectory stopped = DirectoryOpener.open(cell.data(id), "test", id)) {
             stopped.openCheckpoints(1 << 18)
@@ -343,7 +345,7 @@ final class DifferingStateTest {
         }
     }
 
-    private static Configuration members(LocalReplicas cell, List<Integer> ids) throws IOException {
+    private static Configuration members(LocalCell cell, List<Integer> ids) throws IOException {
         List<Member> members = new ArrayList<>();
         for (int id : ids) {
             CellConfig.Member listed = cell.config().member(id).orElseThrow();

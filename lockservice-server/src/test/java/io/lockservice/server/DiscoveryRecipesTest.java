@@ -3,8 +3,9 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Programs;
-import io.lockservice.server.config.CellConfig;
+import io.lockservice.process.Waiting;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.RequestOptions;
@@ -37,19 +38,20 @@ final class DiscoveryRecipesTest {
     private static final String FAILED = "failed: ";
 
     private final Path directory;
-    private final RegistryCell cell;
+    private final LocalCell cell;
+    private final RegistryCalls calls;
     private final Vertx vertx = Vertx.vertx();
     private final HttpClient http = vertx.createHttpClient();
     private final Map<String, Backend> backends = new TreeMap<>();
     private final List<Process> programs = new ArrayList<>();
-    private final List<Integer> dns = FreePorts.take(3);
     private final List<Integer> proxies = FreePorts.take(2);
     private final int prometheus = FreePorts.take(1).get(0);
     private final AtomicBoolean isOver = new AtomicBoolean();
 
     DiscoveryRecipesTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        this.cell = new RegistryCell(directory);
+        this.cell = new LocalCell(directory, "test", 3, RegistryCalls.CHECKS, "dns");
+        calls = new RegistryCalls(cell);
     }
 
     @AfterEach
@@ -78,51 +80,42 @@ final class DiscoveryRecipesTest {
         awaitStatus("i0", "down");
         first.health = 200;
         for (String id : List.copyOf(backends.keySet())) {
-            cell.must("PUT", "/v1/services/web/" + id + "/drain", "");
+            calls.must("PUT", "/v1/services/web/" + id + "/drain", "");
             if (id.equals("i4")) {
-                cell.killLeader();
+                calls.killLeader();
                 awaitStatus(id, "draining");
             }
             awaitServed(without(id));
             Backend stopped = Objects.requireNonNull(backends.get(id));
             start(id);
             stopped.close();
-            cell.must("DELETE", "/v1/services/web/" + id + "/drain", "");
+            calls.must("DELETE", "/v1/services/web/" + id + "/drain", "");
         }
-        cell.must("DELETE", "/v1/services/web/i0", "");
+        calls.must("DELETE", "/v1/services/web/i0", "");
         awaitServed(without("i0"));
         awaitStatus("i0", "");
         awaitStatus("i9", "up");
         isOver.set(true);
         assertEquals(List.of(), failures.get());
 
-        without("i0").forEach(id -> cell.must("DELETE", "/v1/services/web/" + id, ""));
+        without("i0").forEach(id -> calls.must("DELETE", "/v1/services/web/" + id, ""));
         for (int proxy : proxies) {
-            LocalReplicas.await(
-                    "the proxy has no instance", () -> get(proxy, "/").startsWith(FAILED));
+            Waiting.until("the proxy has no instance", () -> get(proxy, "/").startsWith(FAILED));
         }
     }
 
     private void startCell() throws Exception {
-        CellConfig config = cell.replicas.config();
-        for (CellConfig.Member each : config.replicas()) {
-            config = config.with(new CellConfig.Member(
-                    each.id(), each.host(), each.listen(), each.bus(), each.http(), dns.get(each.id() - 1)));
-        }
-        for (int id = 1; id <= 3; id++) {
-            cell.replicas.start(config, id, false);
-        }
-        cell.replicas.awaitReady(1, 2, 3);
-        cell.asked = cell.leader() % 3 + 1;
+        cell.started();
+        calls.asked = calls.leader() % 3 + 1;
     }
 
     private void startPrograms() throws IOException {
-        String follower = cell.replicas.replica(cell.asked).url();
+        String follower = cell.replica(calls.asked).url();
         String haproxy = recipe("dns.md", "HAProxy")
                 .replace(":8000", "127.0.0.1:" + proxies.get(0))
                 .replace("local.ls", "test.ls");
         for (int id = 1; id <= 3; id++) {
-            haproxy = haproxy.replace(":735" + id + "\n", ":" + dns.get(id - 1) + "\n");
+            haproxy = haproxy.replace(":735" + id + "\n", ":" + cell.dnsPorts().get(id - 1) + "\n");
         }
         run("haproxy", haproxy, "-db", "-f", "haproxy.yml");
         run(
@@ -164,7 +157,7 @@ final class DiscoveryRecipesTest {
     private void start(String id) throws IOException {
         Backend backend = new Backend(id, "127.0.0.1");
         backends.put(id, backend);
-        cell.must("PUT", "/v1/services/web/" + id, backend.registration());
+        calls.must("PUT", "/v1/services/web/" + id, backend.registration());
     }
 
     private Set<String> without(String id) {
@@ -174,7 +167,7 @@ final class DiscoveryRecipesTest {
     /** Both proxies take their instances in turn, so many requests show all that they have. */
     private void awaitServed(Set<String> ids) {
         for (int proxy : proxies) {
-            LocalReplicas.await(
+            Waiting.until(
                     "proxy " + proxies.indexOf(proxy) + " serves " + ids,
                     () -> IntStream.range(0, 6 * INSTANCES)
                             .mapToObj(i -> get(proxy, "/"))
@@ -185,7 +178,7 @@ final class DiscoveryRecipesTest {
 
     /** {@code status} is empty for an instance that is no target. */
     private void awaitStatus(String id, String status) {
-        LocalReplicas.await(
+        Waiting.until(
                 "Prometheus knows " + id + " as " + status,
                 () -> new JsonObject(get(prometheus, "/api/v1/targets"))
                         .getJsonObject("data").getJsonArray("activeTargets").stream()

@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ final class EarlyCheckpointTest {
     /** A slow machine may also write the checkpoint before the stop, because the replica then seems to have time. */
     @Test
     void afterAnOrderlyStopTheNextStartFindsACheckpoint(@TempDir Path directory) throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "")) {
+        try (LocalCell cell = new LocalCell(directory, 1, "")) {
             cell.start(1);
             cell.awaitReady(1);
             for (int i = 0; i < 375; i++) {

@@ -3,10 +3,10 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
-import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,8 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +39,7 @@ final class EmbeddedCellTest {
                 .mapToObj(
                         i -> new CellConfig.Member(i + 1, HOST, HOST, ports.get(i), ports.get(3 + i), ports.get(6 + i)))
                 .toList();
-        return await(EmbeddedCell.start(CellConfig.of("paris", members), data, failures::add));
+        return Waiting.result(EmbeddedCell.start(CellConfig.of("paris", members), data, failures::add));
     }
 
     @Test
@@ -49,13 +47,10 @@ final class EmbeddedCellTest {
         CellConfig config = CellConfig.of("paris", List.of(new CellConfig.Member(1, HOST, ports.get(0), 0)))
                 .withSettings(Settings.DEFAULT.with(Setting.VERTX_EVENT_LOOPS, 2));
         try (LogLines log = new LogLines(ReplicaServer.class.getName())) {
-            await(await(ReplicaServer.start(config, 1, data, failures::add)).kill());
+            Waiting.result(Waiting.result(ReplicaServer.start(config, 1, data, failures::add))
+                    .kill());
             assertEquals(1, log.containing("vertx.eventLoops has no effect").size());
         }
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     private int ask(EmbeddedCell cell, int replica, String method, String target) throws Exception {
@@ -69,15 +64,11 @@ final class EmbeddedCellTest {
     }
 
     private void awaitWritable(EmbeddedCell cell) throws Exception {
-        while (ask(cell, 1, "PUT", "/v1/files/ls/paris/file") >= 400) {
-            LockSupport.parkNanos(20_000_000);
-        }
+        Waiting.until("the cell takes a write", () -> ask(cell, 1, "PUT", "/v1/files/ls/paris/file") < 400);
     }
 
     private void awaitStopped(int replica) {
-        while (isListening(ports.get(2 + replica))) {
-            LockSupport.parkNanos(20_000_000);
-        }
+        Waiting.until("the replica stops", () -> !isListening(ports.get(2 + replica)));
     }
 
     private static boolean isListening(int port) {
@@ -92,21 +83,18 @@ final class EmbeddedCellTest {
     void aReplicaThatIsRemovedStopsAlone(@TempDir Path data) throws Exception {
         EmbeddedCell cell = start(data);
         awaitWritable(cell);
-        int removed = ask(cell, 1, "DELETE", "/v1/cell/replicas/3");
-        while (removed == 409) {
-            // The leader has not heard from all members since the start.
-            LockSupport.parkNanos(20_000_000);
-            removed = ask(cell, 1, "DELETE", "/v1/cell/replicas/3");
-        }
+        // The leader refuses until it has heard from all members.
+        int removed = Waiting.until(
+                "the leader decides", () -> ask(cell, 1, "DELETE", "/v1/cell/replicas/3"), status -> status != 409);
         assertTrue(removed < 300, "status " + removed);
         awaitStopped(3);
         assertEquals(200, ask(cell, 2, "PUT", "/v1/files/ls/paris/file"));
-        await(cell.stop());
+        Waiting.result(cell.stop());
 
         EmbeddedCell again = start(data);
         awaitWritable(again);
         awaitStopped(3);
-        await(again.stop());
+        Waiting.result(again.stop());
         assertEquals(List.of(), List.copyOf(failures));
     }
 }

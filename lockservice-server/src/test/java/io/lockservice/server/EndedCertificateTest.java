@@ -3,6 +3,7 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.server.tls.TestAuthority;
 import java.io.IOException;
 import java.net.Socket;
@@ -34,7 +35,7 @@ class EndedCertificateTest {
         Path trusted = certs.resolve("authority.pem");
         Files.writeString(trusted, Files.readString(trusted) + Files.readString(other.write(directory)));
         TestAuthority.Owner ending = other.sign("operator");
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "tls: {http: true}")) {
+        try (LocalCell cell = new LocalCell(directory, 1, "tls: {http: true}")) {
             cell.start(1);
             URI url = URI.create(cell.replica(1).url());
             try (Socket idle = connect(url, ending);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.cell.CommandFailed;
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.wire.UnknownFormat;
 import io.lockservice.wire.WireException;
@@ -28,7 +30,7 @@ final class ExitReportTest {
                 "tls: {certificate: a.pem, key: a.key, authority: b.pem}",
                 "security: {tokens: tokens.txt}",
                 "security: {jwt: {keys: keys.json, issuer: a, audience: b}}")) {
-            try (LocalReplicas cell = new LocalReplicas(directory, 1, settings)) {
+            try (LocalCell cell = new LocalCell(directory, 1, settings)) {
                 expectRefused(cell, ExitStatus.FAILED, "there is no such file");
             }
         }
@@ -36,7 +38,7 @@ final class ExitReportTest {
 
     @Test
     void onlyAnOperatorCanHelpDataThatIsRefused() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "")) {
+        try (LocalCell cell = new LocalCell(directory, 1, "")) {
             Path foreign = Files.createFile(Files.createDirectory(cell.data(1)).resolve("thesis.txt"));
             expectRefused(cell, ExitStatus.REFUSED_DATA, "is not a data directory");
             Files.delete(foreign);
@@ -97,12 +99,12 @@ final class ExitReportTest {
 
     @Test
     void aRemovedReplicaEndsForGoodWithOneLine() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 2, "paxos: {leaseMs: 200}")) {
+        try (LocalCell cell = new LocalCell(directory, 2, "paxos: {leaseMs: 200}")) {
             cell.start(1, 2);
             cell.awaitReady(1, 2);
-            while (cell.send(1, "DELETE", "/v1/cell/replicas/2", "").statusCode() == 409) {
-                cell.awaitReady(1, 2);
-            }
+            Waiting.until(
+                    "the leader decides",
+                    () -> cell.send(1, "DELETE", "/v1/cell/replicas/2", "").statusCode() != 409);
             ExitReport report = ExitReport.ofStop(cell.stopped().get());
             assertEquals(ExitStatus.DONE, report.status());
             assertFalse(report.needsTrace());
@@ -110,7 +112,7 @@ final class ExitReportTest {
         }
     }
 
-    private static void expectRefused(LocalReplicas cell, ExitStatus status, String reason) {
+    private static void expectRefused(LocalCell cell, ExitStatus status, String reason) {
         Throwable thrown = assertThrows(Exception.class, () -> cell.start(1));
         Throwable cause = thrown.getCause();
         ExitReport report = ExitReport.ofStart(thrown instanceof ExecutionException && cause != null ? cause : thrown);

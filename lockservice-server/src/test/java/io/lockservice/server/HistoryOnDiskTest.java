@@ -3,6 +3,8 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.backup.Restoration;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -18,29 +20,28 @@ import org.junit.jupiter.api.io.TempDir;
 final class HistoryOnDiskTest {
     private static final String FILE = "/ls/test/config/app";
 
-    private static String must(LocalReplicas cell, int id, String method, String path, String body) throws Exception {
+    private static String must(LocalCell cell, int id, String method, String path, String body) throws Exception {
         HttpResponse<String> reply = cell.send(id, method, path, body, "Lockservice-Timeout-Ms", "30000");
         assertEquals(2, reply.statusCode() / 100, reply.body());
         return reply.body();
     }
 
-    private static JsonObject write(LocalReplicas cell, String content) throws Exception {
+    private static JsonObject write(LocalCell cell, String content) throws Exception {
         return new JsonObject(must(cell, 1, "PUT", "/v1/files" + FILE + "?parents=true", content));
     }
 
-    private static void assertEachHas(LocalReplicas cell, String history) throws Exception {
+    private static void assertEachHas(LocalCell cell, String history) throws Exception {
         cell.awaitReady(1, 2, 3);
         long revision = new JsonObject(must(cell, 1, "GET", "/v1/cell", "")).getLong("revision");
         for (int id : new int[] {1, 2, 3}) {
-            LocalReplicas.await(
-                    "it has caught up", () -> cell.replica(id).status().revision() >= revision);
+            Waiting.until("it has caught up", () -> cell.replica(id).status().revision() >= revision);
             assertEquals(history, must(cell, id, "GET", "/v1/history" + FILE + "?consistency=stale", ""));
         }
     }
 
     @Test
     void itSurvivesARestartARestoreAndACatchUpFromACheckpoint(@TempDir Path directory) throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, "")) {
+        try (LocalCell cell = new LocalCell(directory, 3, "")) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             long first = write(cell, "one").getLong("modifiedRevision");
@@ -71,7 +72,7 @@ final class HistoryOnDiskTest {
         }
     }
 
-    private static Path backUp(LocalReplicas cell, Path to) throws Exception {
+    private static Path backUp(LocalCell cell, Path to) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(cell.replica(1).url() + "/v1/cell/checkpoint"))
                 .build();
         assertEquals(

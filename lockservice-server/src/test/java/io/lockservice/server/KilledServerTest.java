@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.files.DurableFiles;
@@ -13,7 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +31,7 @@ final class KilledServerTest {
 
     @Test
     void aFirstStartUntilTheCellIsFounded() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 1, SOON)) {
             for (Remains.Copy left : steps(cell, () -> DataFile.MEMBERS.isIn(cell.data(1)))) {
                 startFrom(cell, left);
                 cell.awaitReady(1);
@@ -41,7 +43,7 @@ final class KilledServerTest {
 
     @Test
     void aStartThatSetsDataAside() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 3, SOON)) {
             cell.start(1);
             kill(cell);
             Files.writeString(cell.data(1).resolve("journal/segment-0000000000000001.journal"), "damaged");
@@ -55,7 +57,7 @@ final class KilledServerTest {
 
     @Test
     void aStartThatComputesItsStateAgain() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 1, SOON)) {
             cell.start(1);
             cell.awaitReady(1);
             assertEquals(201, cell.send(1, "PUT", FILE, "kept").statusCode());
@@ -66,19 +68,18 @@ final class KilledServerTest {
             for (Remains.Copy left : steps(cell, () -> !DataFile.DIFFERS.isIn(cell.data(1)))) {
                 startFrom(cell, left);
                 assertEquals("kept", cell.send(1, "GET", FILE, "").body(), left.step());
-                LocalReplicas.await(
-                        "the state is right after " + left.step(), () -> !DataFile.DIFFERS.isIn(cell.data(1)));
+                Waiting.until("the state is right after " + left.step(), () -> !DataFile.DIFFERS.isIn(cell.data(1)));
                 kill(cell);
             }
         }
     }
 
-    private static List<Remains.Copy> steps(LocalReplicas cell, BooleanSupplier isDone) throws Exception {
+    private static List<Remains.Copy> steps(LocalCell cell, Callable<Boolean> isDone) throws Exception {
         Remains remains = new Remains(cell.data(1));
         ReplicaServer server =
                 BlockingFutures.on(ReplicaServer.start(cell.config(), 1, remains.observed(), failure -> {}));
         try {
-            LocalReplicas.await("the start is over", isDone);
+            Waiting.until("the start is over", isDone);
             List<Remains.Copy> steps = remains.end();
             assertFalse(steps.isEmpty());
             return steps;
@@ -87,13 +88,13 @@ final class KilledServerTest {
         }
     }
 
-    private static void startFrom(LocalReplicas cell, Remains.Copy left) throws IOException {
+    private static void startFrom(LocalCell cell, Remains.Copy left) throws IOException {
         DurableFiles.deleteAll(cell.data(1));
         Files.move(left.directory(), cell.data(1));
         assertDoesNotThrow(() -> cell.start(1), left.step());
     }
 
-    private static void kill(LocalReplicas cell) throws Exception {
+    private static void kill(LocalCell cell) throws Exception {
         BlockingFutures.on(cell.replica(1).kill());
     }
 }

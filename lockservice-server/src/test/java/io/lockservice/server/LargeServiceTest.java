@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -16,9 +17,10 @@ final class LargeServiceTest {
 
     @Test
     void noListingHasAnInstanceOfAnEndedSession(@TempDir Path directory) throws Exception {
-        try (RegistryCell cell = new RegistryCell(directory).started()) {
-            String[] session = cell.session();
-            cell.must("PUT", "/v1/nodes/ls/local/services/web", "{\"parents\":true}");
+        try (LocalCell cell = new LocalCell(directory, 3, RegistryCalls.CHECKS).started()) {
+            RegistryCalls calls = new RegistryCalls(cell);
+            String[] session = calls.session();
+            calls.must("PUT", "/v1/nodes/ls/local/services/web", "{\"parents\":true}");
             for (int batch = 0; batch < TRANSACTIONS; batch++) {
                 JsonArray writes = new JsonArray();
                 for (int i = 0; i < FILES_IN_EACH; i++) {
@@ -28,12 +30,12 @@ final class LargeServiceTest {
                             .put("ephemeral", true)
                             .put("content", "{\"address\":\"10.0.0.1\",\"port\":80}"));
                 }
-                cell.must(
+                calls.must(
                         "POST", "/v1/txn", new JsonObject().put("then", writes).encode(), session);
             }
-            assertEquals(TRANSACTIONS * FILES_IN_EACH, cell.instances("web").size());
-            cell.must("DELETE", "/v1/sessions/" + session[1], "");
-            assertEquals(List.of(), cell.instances("web"));
+            assertEquals(TRANSACTIONS * FILES_IN_EACH, calls.instances("web").size());
+            calls.must("DELETE", "/v1/sessions/" + session[1], "");
+            assertEquals(List.of(), calls.instances("web"));
         }
     }
 }

@@ -1,40 +1,41 @@
 package io.lockservice.server;
 
-import static io.lockservice.server.TokenCell.OPERATOR;
+import static io.lockservice.server.TokenCalls.OPERATOR;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.lockservice.local.LocalCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that the cell does in pieces look like others to a client. */
-@Timeout(120)
 final class LargeStateTest {
     private static final int TRANSACTIONS = 100;
     private static final int LOCKS_IN_EACH = 120;
 
     @Test
     void locksOfALargeSessionStayHiddenAndGoTogether(@TempDir Path directory) throws Exception {
-        try (TokenCell cell = new TokenCell(directory, "alice", "bob")) {
-            String[] alice = cell.session("alice");
-            cell.must("alice", "PUT", "/v1/nodes/ls/local/secret", "{}");
+        LocalCell.writeTokens(directory, OPERATOR, "alice", "bob");
+        try (LocalCell cell = new LocalCell(directory, 3, TokenCalls.TOKENS).started()) {
+            TokenCalls calls = new TokenCalls(cell);
+            String[] alice = calls.session("alice");
+            calls.must("alice", "PUT", "/v1/nodes/ls/local/secret", "{}");
             for (int i = 0; i < TRANSACTIONS; i++) {
-                cell.must("alice", "POST", "/v1/txn", locks(i), alice);
+                calls.must("alice", "POST", "/v1/txn", locks(i), alice);
             }
-            cell.must("alice", "PUT", "/v1/locks/ls/local/visible", "", alice);
-            cell.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/alice?parents=true", "alice");
-            cell.must("alice", "PUT", "/v1/acls/ls/local/secret?recursive=true", "{\"read\":\"alice\"}");
+            calls.must("alice", "PUT", "/v1/locks/ls/local/visible", "", alice);
+            calls.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/alice?parents=true", "alice");
+            calls.must("alice", "PUT", "/v1/acls/ls/local/secret?recursive=true", "{\"read\":\"alice\"}");
 
-            String bobs = cell.must("bob", "GET", "/v1/locks", "");
+            String bobs = calls.must("bob", "GET", "/v1/locks", "");
             assertEquals(1, new JsonObject(bobs).getJsonArray("locks").size(), bobs);
             assertFalse(new JsonObject(bobs).containsKey("next"), bobs);
 
-            cell.must("alice", "DELETE", "/v1/sessions/" + alice[1], "");
-            String stat = cell.must("alice", "GET", "/v1/nodes/ls/local/secret?consistency=stale", "");
+            calls.must("alice", "DELETE", "/v1/sessions/" + alice[1], "");
+            String stat = calls.must("alice", "GET", "/v1/nodes/ls/local/secret?consistency=stale", "");
             assertEquals(0, new JsonObject(stat).getInteger("childCount"), stat);
         }
     }

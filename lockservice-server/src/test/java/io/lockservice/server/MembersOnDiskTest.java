@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.config.CellConfig;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -26,7 +28,7 @@ final class MembersOnDiskTest {
 
     @Test
     void theOnlyVoterKeepsDamagedDataEvenIfItsConfigurationListsThree() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 3, SOON)) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             assertEquals(201, cell.send(1, "PUT", "/v1/files/ls/test/f", "kept").statusCode());
@@ -47,7 +49,7 @@ final class MembersOnDiskTest {
 
     @Test
     void oneOfThreeReplacesDamagedDataEvenIfItsConfigurationListsOnlyItself() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 3, SOON)) {
             CellConfig alone =
                     CellConfig.of("test", List.of(cell.config().replicas().get(0)));
             cell.start(alone, 1, false);
@@ -77,7 +79,7 @@ final class MembersOnDiskTest {
     /** The file with the members also says whose data it is. */
     @Test
     void theOnlyReplicaKeepsItsDataIfItsIdentityFileIsDamaged() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 1, SOON)) {
             cell.start(1);
             cell.awaitReady(1);
             assertEquals(201, cell.send(1, "PUT", "/v1/files/ls/test/f", "kept").statusCode());
@@ -94,7 +96,7 @@ final class MembersOnDiskTest {
     /** Otherwise a new disk in replica 1 and damaged data in the others would give an empty cell. */
     @Test
     void aReplicaWithoutItsOldDataDoesNotFoundACell() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, SOON)) {
+        try (LocalCell cell = new LocalCell(directory, 3, SOON)) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             cell.stop(1, 2, 3);
@@ -107,16 +109,16 @@ final class MembersOnDiskTest {
     }
 
     /** Retries while another change of the members is in progress. */
-    private static void remove(LocalReplicas cell, int by, int id) throws Exception {
-        int status = 409;
-        while (status == 409) {
-            status = cell.send(by, "DELETE", "/v1/cell/replicas/" + id, "").statusCode();
-        }
+    private static void remove(LocalCell cell, int by, int id) throws Exception {
+        int status = Waiting.until(
+                "the leader decides",
+                () -> cell.send(by, "DELETE", "/v1/cell/replicas/" + id, "").statusCode(),
+                each -> each != 409);
         assertEquals(202, status);
     }
 
-    private static void awaitVoters(LocalReplicas cell, int count) {
-        LocalReplicas.await(
+    private static void awaitVoters(LocalCell cell, int count) {
+        Waiting.until(
                 count + " vote",
                 () -> cell.replica(1).status().cell().replicas().stream()
                                 .filter(each -> !each.role().equals("learner"))

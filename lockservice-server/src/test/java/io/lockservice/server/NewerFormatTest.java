@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.server.storage.Verification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ final class NewerFormatTest {
 
     @Test
     void aNewerFileOfAnyKindStopsTheStartAndNothingIsChanged() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, "checkpoint: {slots: 100}\n")) {
+        try (LocalCell cell = new LocalCell(directory, 3, "checkpoint: {slots: 100}\n")) {
             cell.start(1, 2, 3);
             cell.awaitReady(1);
             for (int i = 0; i < 300 && checkpoint(cell.data(1)).isEmpty(); i++) {
@@ -50,8 +51,7 @@ final class NewerFormatTest {
         }
     }
 
-    private static void expectRefused(LocalReplicas cell, String name, UnaryOperator<ByteBuffer> newer)
-            throws Exception {
+    private static void expectRefused(LocalCell cell, String name, UnaryOperator<ByteBuffer> newer) throws Exception {
         Path file = cell.data(1).resolve(name);
         byte[] sound = Files.readAllBytes(file);
         Files.write(file, newer.apply(ByteBuffer.wrap(sound.clone())).array());

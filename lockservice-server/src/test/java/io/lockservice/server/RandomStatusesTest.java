@@ -2,6 +2,8 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.networks.Networks;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -45,10 +47,12 @@ final class RandomStatusesTest {
 
     private final Random random = new Random(SEED);
     private final Map<String, Backend> backends = new TreeMap<>();
-    private final RegistryCell cell;
+    private final LocalCell cell;
+    private final RegistryCalls calls;
 
     RandomStatusesTest(@TempDir Path directory) throws Exception {
-        cell = new RegistryCell(directory);
+        cell = new LocalCell(directory, 3, RegistryCalls.CHECKS);
+        calls = new RegistryCalls(cell);
     }
 
     @Test
@@ -60,7 +64,8 @@ final class RandomStatusesTest {
                 Backend backend = new Backend("i" + i, "127.0.0.1");
                 backends.put("i" + i, backend);
                 // A single wrong outcome would show.
-                cell.must("PUT", "/v1/services/web/i" + i, backend.registration("\"http\":\"/health\",\"failures\":1"));
+                calls.must(
+                        "PUT", "/v1/services/web/i" + i, backend.registration("\"http\":\"/health\",\"failures\":1"));
             }
             awaitTruth();
             flood(ports.silent());
@@ -83,20 +88,20 @@ final class RandomStatusesTest {
         JsonObject check = JsonObject.of("http", "/", "intervalMs", 500, "timeoutMs", 30_000);
         String content = JsonObject.of("address", "127.0.0.1", "port", port, "check", check)
                 .encode();
-        cell.must("PUT", "/v1/services/flood/0", content);
+        calls.must("PUT", "/v1/services/flood/0", content);
         for (int first = 0; first < SILENT; first += BATCH) {
             List<JsonObject> writes = IntStream.range(first, first + BATCH)
                     .mapToObj(i ->
                             JsonObject.of("op", "write", "name", "/ls/test/services/flood/" + i, "content", content))
                     .toList();
-            cell.must("POST", "/v1/txn", JsonObject.of("then", writes).encode());
+            calls.must("POST", "/v1/txn", JsonObject.of("then", writes).encode());
         }
-        LocalReplicas.await("the other team has its whole share", () -> floodShare() == 2_000 * 8 / 9 + 1);
+        Waiting.until("the other team has its whole share", () -> floodShare() == 2_000 * 8 / 9 + 1);
     }
 
     private long floodShare() {
-        cell.asked = cell.leader();
-        return cell.get("/v1/quotas").getJsonArray("quotas").stream()
+        calls.asked = calls.leader();
+        return calls.get("/v1/quotas").getJsonArray("quotas").stream()
                 .map(JsonObject.class::cast)
                 .filter(each -> each.getString("quota").equals("checkConnections"))
                 .flatMap(each -> each.getJsonArray("users").stream().map(JsonObject.class::cast))
@@ -107,12 +112,12 @@ final class RandomStatusesTest {
 
     private void round(Fault fault) throws Exception {
         Map<String, String> before = verdicts("since");
-        int leader = cell.leader();
+        int leader = calls.leader();
         int follower = leader % 3 + 1;
         switch (fault) {
             case FULL_QUOTA -> restartAll(FULL_QUOTA, 429);
             case FULL_DISKS -> restartAll(FULL_DISK, 507);
-            case LEADER_WITHOUT_NETWORKS -> cell.leadWith(Networks.NONE);
+            case LEADER_WITHOUT_NETWORKS -> calls.leadWith(Networks.NONE);
             case LEADER_DIES, FOLLOWER_DIES, NONE -> {}
         }
         // The first instance stays healthy throughout.
@@ -124,12 +129,12 @@ final class RandomStatusesTest {
         });
         int dead = fault == Fault.LEADER_DIES ? leader : fault == Fault.FOLLOWER_DIES ? follower : 0;
         if (dead != 0) {
-            cell.asked = dead % 3 + 1;
-            cell.replicas.replica(dead).kill().await();
+            calls.asked = dead % 3 + 1;
+            cell.replica(dead).kill().await();
         }
         awaitTruth();
         if (dead != 0 || fault == Fault.LEADER_WITHOUT_NETWORKS) {
-            restart(dead == 0 ? cell.leader() : dead);
+            restart(dead == 0 ? calls.leader() : dead);
         }
         Map<String, String> after = verdicts("since");
         after.keySet().retainAll(before.keySet());
@@ -137,20 +142,20 @@ final class RandomStatusesTest {
     }
 
     private void restartAll(String limit, int refusal) throws Exception {
-        cell.replicas.configure(RegistryCell.CHECKS + limit);
+        cell.configure(RegistryCalls.CHECKS + limit);
         for (int id = 1; id <= 3; id++) {
             restart(id);
         }
-        LocalReplicas.await("the cell is full", () -> {
-            cell.send("DELETE", "/v1/nodes/ls/local/more", "");
-            return cell.send("PUT", "/v1/files/ls/local/more", "x").statusCode() == refusal;
+        Waiting.until("the cell is full", () -> {
+            calls.send("DELETE", "/v1/nodes/ls/local/more", "");
+            return calls.send("PUT", "/v1/files/ls/local/more", "x").statusCode() == refusal;
         });
     }
 
     private void restart(int id) throws Exception {
-        cell.replicas.replica(id).kill().await();
-        cell.replicas.start(id);
-        cell.replicas.awaitReady(1, 2, 3);
+        cell.replica(id).kill().await();
+        cell.start(id);
+        cell.awaitReady(1, 2, 3);
     }
 
     /** Also waits until each instance that answers has had two more attempts, so that a wrong outcome has had its chance. */
@@ -159,14 +164,13 @@ final class RandomStatusesTest {
         backends.forEach((id, backend) -> truth.put(id, backend.health == 200 ? "up" : "down"));
         Map<Backend, Integer> checks =
                 backends.values().stream().collect(Collectors.toMap(each -> each, each -> each.checks.get()));
-        LocalReplicas.await(
-                "the statuses are " + truth, () -> verdicts("status").equals(truth));
-        checks.forEach((backend, count) -> LocalReplicas.await("more checks", () -> backend.checks.get() >= count + 2));
+        Waiting.until("the statuses are " + truth, () -> verdicts("status").equals(truth));
+        checks.forEach((backend, count) -> Waiting.until("more checks", () -> backend.checks.get() >= count + 2));
         assertEquals(truth, verdicts("status"));
     }
 
     private Map<String, String> verdicts(String field) {
-        return cell.get("/v1/services/web?status=any").getJsonArray("instances").stream()
+        return calls.get("/v1/services/web?status=any").getJsonArray("instances").stream()
                 .map(JsonObject.class::cast)
                 .collect(Collectors.toMap(
                         each -> each.getString("id"),

@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,7 +31,7 @@ class ReconnectingClientsTest {
 
     @Test
     void noneLosesItsSessionOrItsLock(@TempDir Path directory) throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, "")) {
+        try (LocalCell cell = new LocalCell(directory, 3, "")) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             int leader = new JsonObject(cell.send(1, "GET", "/v1/cell", "").body()).getInteger("leader");

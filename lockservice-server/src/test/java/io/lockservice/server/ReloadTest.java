@@ -3,6 +3,7 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.api.StaticToken;
+import io.lockservice.local.LocalCell;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.tls.TestAuthority;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class ReloadTest {
         Path certs = Files.createDirectory(directory.resolve("certs"));
         authority.replicas(certs, false, 1);
         Path tokens = Files.writeString(directory.resolve("tokens.txt"), "shop " + StaticToken.hash("old"));
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "tls: {}\nsecurity: {tokens: tokens.txt}");
+        try (LocalCell cell = new LocalCell(directory, 1, "tls: {}\nsecurity: {tokens: tokens.txt}");
                 LogLines log = new LogLines(ReplicaServer.class.getName());
                 LogLines tls = new LogLines(ReplicaTls.class.getName())) {
             cell.start(1);
@@ -46,7 +47,7 @@ final class ReloadTest {
         }
     }
 
-    private static int status(LocalReplicas cell, String token) throws Exception {
+    private static int status(LocalCell cell, String token) throws Exception {
         return cell.send(1, "GET", "/v1/whoami", "", "Authorization", "Bearer " + token)
                 .statusCode();
     }

@@ -3,6 +3,8 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.tls.TestAuthority;
 import java.net.URI;
@@ -34,7 +36,7 @@ class SecuredCellTest {
     @Test
     void threeReplicasServeHttps(@TempDir Path directory) throws Exception {
         authority.replicas(directory, true, 1, 2, 3);
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, HTTPS)) {
+        try (LocalCell cell = new LocalCell(directory, 3, HTTPS)) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             assertTrue(cell.replica(1).url().startsWith("https://"));
@@ -51,7 +53,7 @@ class SecuredCellTest {
     @Test
     void aCellIsSwitchedToHttpsWhileItServes(@TempDir Path directory) throws Exception {
         authority.replicas(directory, false, 1, 2, 3);
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, BUS_ONLY)) {
+        try (LocalCell cell = new LocalCell(directory, 3, BUS_ONLY)) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             cell.configure(HTTPS);
@@ -73,12 +75,12 @@ class SecuredCellTest {
     void renewedCertificatesNeedNoRestart(@TempDir Path directory) throws Exception {
         TestAuthority next = new TestAuthority("authority");
         authority.replicas(directory, true, 1, 2, 3);
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, HTTPS);
+        try (LocalCell cell = new LocalCell(directory, 3, HTTPS);
                 LogLines log = new LogLines(ReplicaTls.class.getName())) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
             next.replicas(directory, true, 1, 2, 3);
-            LocalReplicas.await(
+            Waiting.until(
                     "all have new certificates",
                     () -> log.containing("new connections use the new certificates")
                                     .size()
@@ -92,14 +94,13 @@ class SecuredCellTest {
         }
     }
 
-    private HttpResponse<String> send(LocalReplicas cell, int id, String method, String path, String body)
+    private HttpResponse<String> send(LocalCell cell, int id, String method, String path, String body)
             throws Exception {
         return send(authority, cell, id, method, path, body);
     }
 
     private static HttpResponse<String> send(
-            TestAuthority trusted, LocalReplicas cell, int id, String method, String path, String body)
-            throws Exception {
+            TestAuthority trusted, LocalCell cell, int id, String method, String path, String body) throws Exception {
         HttpClient client =
                 HttpClient.newBuilder().sslContext(trusted.trustedBy(null)).build();
         HttpRequest request = HttpRequest.newBuilder(URI.create(cell.replica(id).url() + path))

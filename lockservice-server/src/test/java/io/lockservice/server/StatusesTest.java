@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.registry.StatusLog;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -24,13 +26,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What programs and operators say about instances, and who gets to see it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class StatusesTest {
-    private RegistryCell cell;
+    private LocalCell cell;
+    private RegistryCalls calls;
     private String[] session;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        cell = new RegistryCell(directory).started();
-        session = cell.session();
+        cell = new LocalCell(directory, 3, RegistryCalls.CHECKS).started();
+        calls = new RegistryCalls(cell);
+        session = calls.session();
     }
 
     @AfterAll
@@ -39,7 +43,7 @@ final class StatusesTest {
     }
 
     private void register(String instance, String fields) {
-        cell.must("PUT", "/v1/services/" + instance, "{\"address\":\"127.0.0.1\",\"port\":80" + fields + "}", session);
+        calls.must("PUT", "/v1/services/" + instance, "{\"address\":\"127.0.0.1\",\"port\":80" + fields + "}", session);
     }
 
     @Test
@@ -47,37 +51,38 @@ final class StatusesTest {
         register("mixed/a", "");
         register("mixed/b", ",\"status\":\"down\",\"reason\":\"loading\",\"tags\":[\"Cold\"]");
         register("mixed/c", ",\"status\":\"draining\"");
-        assertEquals(List.of("a up"), cell.instances("mixed"));
-        assertEquals(List.of("a up", "b down loading", "c draining"), cell.instances("mixed?status=any"));
-        assertEquals(List.of("c draining"), cell.instances("mixed?status=draining"));
+        assertEquals(List.of("a up"), calls.instances("mixed"));
+        assertEquals(List.of("a up", "b down loading", "c draining"), calls.instances("mixed?status=any"));
+        assertEquals(List.of("c draining"), calls.instances("mixed?status=draining"));
         assertEquals(
                 1,
-                cell.get("/v1/services?names=mixed")
+                calls.get("/v1/services?names=mixed")
                         .getJsonObject("services")
                         .getJsonArray("mixed")
                         .size());
         assertEquals(
                 "[{\"name\":\"mixed\",\"instanceCount\":1,\"up\":1,\"down\":1,\"draining\":1}]",
-                cell.get("/v1/services?search=cold").getJsonArray("services").encode());
+                calls.get("/v1/services?search=cold").getJsonArray("services").encode());
     }
 
     @Test
     void aServiceWithoutInstancesStaysVisibleUntilItIsRetired() {
         register("gone%22/a", "");
-        cell.instances("gone%22");
-        cell.must("DELETE", "/v1/services/gone%22/a", "");
-        assertEquals(
-                0, cell.get("/v1/services?search=gone").getJsonArray("services").size());
-        assertEquals(
-                1,
-                cell.get("/v1/services?search=gone&status=any")
-                        .getJsonArray("services")
-                        .size());
-        assertTrue(cell.must("GET", "/metrics", "").contains("service=\"gone\\\"\",status=\"up\"} 0\n"));
-        cell.must("DELETE", "/v1/nodes/ls/local/services/gone%22", "");
+        calls.instances("gone%22");
+        calls.must("DELETE", "/v1/services/gone%22/a", "");
         assertEquals(
                 0,
-                cell.get("/v1/services?search=gone&status=any")
+                calls.get("/v1/services?search=gone").getJsonArray("services").size());
+        assertEquals(
+                1,
+                calls.get("/v1/services?search=gone&status=any")
+                        .getJsonArray("services")
+                        .size());
+        assertTrue(calls.must("GET", "/metrics", "").contains("service=\"gone\\\"\",status=\"up\"} 0\n"));
+        calls.must("DELETE", "/v1/nodes/ls/local/services/gone%22", "");
+        assertEquals(
+                0,
+                calls.get("/v1/services?search=gone&status=any")
                         .getJsonArray("services")
                         .size());
     }
@@ -86,20 +91,20 @@ final class StatusesTest {
     void aDrainOutlastsTheRegistrationAndIsAudited() throws Exception {
         register("drained/a", "");
         assertEquals(
-                404, cell.send("PUT", "/v1/services/drained/typo/drain", "").statusCode());
-        cell.must("PUT", "/v1/services/drained/a/drain", "{\"reason\":\"new kernel\"}");
-        assertEquals(List.of(), cell.instances("drained"));
-        cell.must("DELETE", "/v1/services/drained/a", "");
+                404, calls.send("PUT", "/v1/services/drained/typo/drain", "").statusCode());
+        calls.must("PUT", "/v1/services/drained/a/drain", "{\"reason\":\"new kernel\"}");
+        assertEquals(List.of(), calls.instances("drained"));
+        calls.must("DELETE", "/v1/services/drained/a", "");
         assertEquals(
-                JsonArray.of("a"), cell.get("/v1/services/drained?status=any").getJsonArray("absentDrains"));
+                JsonArray.of("a"), calls.get("/v1/services/drained?status=any").getJsonArray("absentDrains"));
         register("drained/a", ",\"status\":\"up\"");
-        assertEquals(List.of("a draining new kernel"), cell.instances("drained?status=any"));
-        cell.must("DELETE", "/v1/services/drained/a/drain", "");
-        cell.must("DELETE", "/v1/services/drained/a/drain", "");
-        assertEquals(List.of("a up"), cell.instances("drained"));
+        assertEquals(List.of("a draining new kernel"), calls.instances("drained?status=any"));
+        calls.must("DELETE", "/v1/services/drained/a/drain", "");
+        calls.must("DELETE", "/v1/services/drained/a/drain", "");
+        assertEquals(List.of("a up"), calls.instances("drained"));
 
-        Path log = cell.replicas.data(cell.asked).resolve("audit/audit.0.log");
-        LocalReplicas.await("the audit log", () -> text(log).contains("undrain"));
+        Path log = cell.data(calls.asked).resolve("audit/audit.0.log");
+        Waiting.until("the audit log", () -> text(log).contains("undrain"));
         assertEquals(
                 List.of("drain new kernel", "undrain null"),
                 text(log)
@@ -120,17 +125,18 @@ final class StatusesTest {
 
     @Test
     void anIdIsDrainedBeforeItRegisters() {
-        cell.must("PUT", "/v1/services/early/a/drain", "{\"reason\":\"new machine\",\"absent\":true}");
-        JsonObject absent =
-                cell.get("/v1/services/early?status=any").getJsonArray("drains").getJsonObject(0);
+        calls.must("PUT", "/v1/services/early/a/drain", "{\"reason\":\"new machine\",\"absent\":true}");
+        JsonObject absent = calls.get("/v1/services/early?status=any")
+                .getJsonArray("drains")
+                .getJsonObject(0);
         assertEquals("a new machine", absent.getString("id") + " " + absent.getString("reason"));
 
         register("early/a", "");
-        assertEquals(List.of("a draining new machine"), cell.instances("early?status=any"));
+        assertEquals(List.of("a draining new machine"), calls.instances("early?status=any"));
     }
 
     private JsonObject verdict(String instance, String source) {
-        return cell.get("/v1/services/" + instance)
+        return calls.get("/v1/services/" + instance)
                 .getJsonObject("instance")
                 .getJsonObject("verdicts")
                 .getJsonObject(source);
@@ -141,24 +147,24 @@ final class StatusesTest {
         try (LogLines log = new LogLines(StatusLog.class.getName())) {
             // The replica's own port answers 404 there.
             String check = "{\"address\":\"127.0.0.1\",\"port\":"
-                    + URI.create(cell.replicas.replica(1).url()).getPort()
+                    + URI.create(cell.replica(1).url()).getPort()
                     + ",\"check\":{\"http\":\"/missing\",\"intervalMs\":500,\"timeoutMs\":30000}";
-            cell.must("PUT", "/v1/services/repair/a", check + "}");
-            cell.await("repair", "a down the check got HTTP 404");
-            cell.must("PUT", "/v1/services/repair/a/drain", "{\"reason\":\"disk\"}");
-            cell.must("PUT", "/v1/services/repair/a", check + ",\"status\":\"down\",\"reason\":\"loading\"}");
+            calls.must("PUT", "/v1/services/repair/a", check + "}");
+            calls.await("repair", "a down the check got HTTP 404");
+            calls.must("PUT", "/v1/services/repair/a/drain", "{\"reason\":\"disk\"}");
+            calls.must("PUT", "/v1/services/repair/a", check + ",\"status\":\"down\",\"reason\":\"loading\"}");
             String since = verdict("repair/a", "program").getString("since");
-            cell.must("PUT", "/v1/services/repair/a", check + ",\"status\":\"down\",\"reason\":\"half way\"}");
+            calls.must("PUT", "/v1/services/repair/a", check + ",\"status\":\"down\",\"reason\":\"half way\"}");
 
-            assertEquals(List.of("a draining disk"), cell.instances("repair?status=any"));
+            assertEquals(List.of("a draining disk"), calls.instances("repair?status=any"));
             assertEquals("the check got HTTP 404", verdict("repair/a", "check").getString("reason"));
             assertEquals(
                     JsonObject.of("status", "down", "reason", "half way", "since", since),
                     verdict("repair/a", "program"));
             assertEquals("127.0.0.1", verdict("repair/a", "drain").getString("address"));
 
-            cell.must("DELETE", "/v1/services/repair/a", "");
-            JsonObject gone = cell.get("/v1/services/repair/a");
+            calls.must("DELETE", "/v1/services/repair/a", "");
+            JsonObject gone = calls.get("/v1/services/repair/a");
             assertNull(gone.getJsonObject("instance"));
             assertEquals(
                     List.of(
@@ -172,7 +178,7 @@ final class StatusesTest {
                             .map(JsonObject.class::cast)
                             .map(each -> each.getString("source") + " " + each.getString("reason"))
                             .toList());
-            LocalReplicas.await(
+            Waiting.until(
                     "a line at each replica",
                     () -> log.containing("instance repair/a is down; check at ").size() == 3);
         }
@@ -181,13 +187,13 @@ final class StatusesTest {
     @Test
     void aWatcherGetsOnlyWhatHasChanged() {
         List.of("a", "b", "c", "d").forEach(id -> register("watched/" + id, ""));
-        long since = cell.get("/v1/services/watched").getLong("revision");
+        long since = calls.get("/v1/services/watched").getLong("revision");
         register("watched/a", ",\"weight\":2");
         register("watched/b", ",\"status\":\"down\"");
-        cell.must("DELETE", "/v1/services/watched/c", "");
-        cell.instances("watched");
+        calls.must("DELETE", "/v1/services/watched/c", "");
+        calls.instances("watched");
         HttpResponse<String> reply =
-                cell.send("GET", "/v1/services/watched?changes=true&waitMs=20000&since=" + since, "");
+                calls.send("GET", "/v1/services/watched?changes=true&waitMs=20000&since=" + since, "");
         JsonObject changes = new JsonObject(reply.body());
         assertFalse(changes.containsKey("instances"));
         assertEquals(1, changes.getJsonArray("changed").size());
@@ -197,23 +203,24 @@ final class StatusesTest {
 
         for (int i = 0; i < 30; i++) {
             register("watched/a", "");
-            cell.instances("watched");
+            calls.instances("watched");
         }
         assertEquals(
-                List.of("a up", "d up"), cell.instances("watched?changes=true&since=" + since), "too old for changes");
+                List.of("a up", "d up"), calls.instances("watched?changes=true&since=" + since), "too old for changes");
     }
 
     @Test
     void otherToolsGetTheirFormats() {
         register("Tools/a", ",\"tags\":[\"x\"],\"metadata\":{\"my.zone\":\"a\"},\"status\":\"down\"");
         register("tools/b", ",\"metadata\":{\"secure\":\"true\"}");
-        cell.must("PUT", "/v1/files/ls/local/services/tools/bad", "{\"address\":\"a/b c\",\"port\":1}");
-        JsonObject group = new JsonArray(cell.must("GET", "/v1/discovery/prometheus?names=Tools", "")).getJsonObject(0);
+        calls.must("PUT", "/v1/files/ls/local/services/tools/bad", "{\"address\":\"a/b c\",\"port\":1}");
+        JsonObject group =
+                new JsonArray(calls.must("GET", "/v1/discovery/prometheus?names=Tools", "")).getJsonObject(0);
         assertEquals(JsonArray.of("127.0.0.1:80"), group.getJsonArray("targets"));
         assertEquals("down", group.getJsonObject("labels").getString("__meta_lockservice_status"));
         assertEquals(",x,", group.getJsonObject("labels").getString("__meta_lockservice_tags"));
         assertEquals("a", group.getJsonObject("labels").getString("__meta_lockservice_metadata_my_zone"));
-        JsonObject services = cell.get("/v1/discovery/traefik?names=Tools,tools")
+        JsonObject services = calls.get("/v1/discovery/traefik?names=Tools,tools")
                 .getJsonObject("http")
                 .getJsonObject("services");
         assertEquals(2, services.size());
@@ -224,7 +231,7 @@ final class StatusesTest {
                         .getJsonArray("servers")
                         .encode());
         assertEquals(
-                400, cell.send("GET", "/v1/discovery/traefik?domain=a%60)", "").statusCode());
+                400, calls.send("GET", "/v1/discovery/traefik?domain=a%60)", "").statusCode());
     }
 
     @ParameterizedTest
@@ -250,7 +257,7 @@ final class StatusesTest {
             quoteCharacter = '`')
     void aMistakeIsNamed(String id, String field, String hint) {
         String body = "{'address':'127.0.0.1','port':80," + field + "}";
-        HttpResponse<String> refused = cell.send("PUT", "/v1/services/wrong/" + id, body.replace('\'', '"'), session);
+        HttpResponse<String> refused = calls.send("PUT", "/v1/services/wrong/" + id, body.replace('\'', '"'), session);
         assertEquals(400, refused.statusCode(), refused::body);
         assertTrue(refused.body().contains(hint), refused::body);
     }

@@ -1,11 +1,13 @@
 package io.lockservice.server;
 
-import static io.lockservice.server.TokenCell.OPERATOR;
+import static io.lockservice.server.TokenCalls.OPERATOR;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -21,15 +23,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TeamsHelpThemselvesTest {
     private static final String INSTANCE = "{\"address\":\"127.0.0.1\",\"port\":1";
 
-    private static TokenCell cell;
+    private static LocalCell cell;
+    private static TokenCalls calls;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        cell = new TokenCell(RegistryCell.CHECKS, directory, "web", "deploy", "other");
-        cell.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/a?parents=true", "web\ndeploy");
-        cell.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/all", "web\ndeploy\nother");
+        LocalCell.writeTokens(directory, OPERATOR, "web", "deploy", "other");
+        cell = new LocalCell(directory, 3, TokenCalls.TOKENS + RegistryCalls.CHECKS).started();
+        calls = new TokenCalls(cell);
+        calls.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/a?parents=true", "web\ndeploy");
+        calls.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/all", "web\ndeploy\nother");
         for (String name : List.of("services/a-*", "a")) {
-            cell.must(
+            calls.must(
                     OPERATOR,
                     "PUT",
                     "/v1/acl-rules/ls/local/" + name,
@@ -43,57 +48,57 @@ final class TeamsHelpThemselvesTest {
     }
 
     private static String refusal(String who, String method, String path) {
-        HttpResponse<String> reply = TokenCell.await(cell.begin(who, method, path, ""));
+        HttpResponse<String> reply = Waiting.result(calls.begin(who, method, path, ""));
         assertEquals(403, reply.statusCode(), reply::body);
         return reply.body();
     }
 
     private static JsonObject get(String who, String path) {
-        return new JsonObject(cell.must(who, "GET", path, ""));
+        return new JsonObject(calls.must(who, "GET", path, ""));
     }
 
     @Test
     void aDeployJobDrainsAndRetiresItsServiceButNotOverAnOperator() {
         String drain = "/v1/services/a-web/1/drain";
-        cell.must("web", "PUT", "/v1/services/a-web/1", INSTANCE + "}", cell.session("web"));
+        calls.must("web", "PUT", "/v1/services/a-web/1", INSTANCE + "}", calls.session("web"));
         refusal("other", "PUT", drain);
         refusal("other", "DELETE", drain);
 
-        cell.must("deploy", "PUT", drain, "");
+        calls.must("deploy", "PUT", drain, "");
         JsonObject own = get("other", "/v1/services/a-web/1").getJsonObject("drain");
         assertEquals("deploy false", own.getString("by") + " " + own.getBoolean("operator"));
-        cell.must("web", "DELETE", drain, "");
+        calls.must("web", "DELETE", drain, "");
 
-        cell.must("web", "PUT", drain, "{\"reason\":\"broken\"}");
-        cell.must(OPERATOR, "PUT", drain, "");
-        cell.must(OPERATOR, "PUT", drain, "");
+        calls.must("web", "PUT", drain, "{\"reason\":\"broken\"}");
+        calls.must(OPERATOR, "PUT", drain, "");
+        calls.must(OPERATOR, "PUT", drain, "");
         assertTrue(refusal("deploy", "DELETE", drain).contains("ask 'operator'"));
         refusal("deploy", "PUT", drain);
         refusal("deploy", "DELETE", "/v1/services/a-web/.drain:1");
         refusal("deploy", "DELETE", "/v1/nodes/ls/local/services/a-web?recursive=true");
 
-        cell.must(OPERATOR, "DELETE", drain, "");
+        calls.must(OPERATOR, "DELETE", drain, "");
         JsonObject back = get("other", "/v1/services/a-web/1").getJsonObject("drain");
         assertEquals("broken false", back.getString("reason") + " " + back.getBoolean("operator"));
-        cell.must("deploy", "DELETE", "/v1/nodes/ls/local/services/a-web?recursive=true", "");
+        calls.must("deploy", "DELETE", "/v1/nodes/ls/local/services/a-web?recursive=true", "");
     }
 
     @Test
     void whereNoAclNamesAnybodyOnlyOperatorsDrainAndForce() {
-        String[] session = cell.session("other");
-        cell.must("other", "PUT", "/v1/services/open/1", INSTANCE + "}", session);
-        cell.must("other", "PUT", "/v1/locks/ls/local/open", "", session);
+        String[] session = calls.session("other");
+        calls.must("other", "PUT", "/v1/services/open/1", INSTANCE + "}", session);
+        calls.must("other", "PUT", "/v1/locks/ls/local/open", "", session);
         refusal("other", "PUT", "/v1/services/open/1/drain");
         refusal("other", "DELETE", "/v1/locks/ls/local/open?force=true");
     }
 
     @Test
     void aTeamFreesItsStuckLock() {
-        cell.must("web", "PUT", "/v1/locks/ls/local/a/job", "", cell.session("web"));
+        calls.must("web", "PUT", "/v1/locks/ls/local/a/job", "", calls.session("web"));
         refusal("other", "DELETE", "/v1/locks/ls/local/a/job?force=true");
         assertEquals(
                 1,
-                new JsonObject(cell.must("deploy", "DELETE", "/v1/locks/ls/local/a/job?force=true", ""))
+                new JsonObject(calls.must("deploy", "DELETE", "/v1/locks/ls/local/a/job?force=true", ""))
                         .getJsonArray("released")
                         .size());
     }
@@ -104,9 +109,9 @@ final class TeamsHelpThemselvesTest {
         String path = "/v1/services/a-" + inSession + "/1";
         String directory = "/ls/local/services/a-" + inSession;
         String body = INSTANCE + ",\"check\":{\"http\":\"/\",\"headers\":{\"Authorization\":\"Bearer s3cret\\n\"}}}";
-        String[] session = inSession ? cell.session("web") : new String[0];
-        assertFalse(cell.must("web", "PUT", path, body, session).contains("s3cret"));
-        cell.must("web", "PUT", path, body, session);
+        String[] session = inSession ? calls.session("web") : new String[0];
+        assertFalse(calls.must("web", "PUT", path, body, session).contains("s3cret"));
+        calls.must("web", "PUT", path, body, session);
 
         for (String who : List.of("web", OPERATOR)) {
             assertEquals(
@@ -120,32 +125,32 @@ final class TeamsHelpThemselvesTest {
                     path,
                     "/v1/services/a-" + inSession + "?status=any",
                     "/v1/nodes" + directory + "?descendants=true&content=true")) {
-                String shown = cell.must(who, "GET", list, "");
+                String shown = calls.must(who, "GET", list, "");
                 assertTrue(shown.contains("Authorization") && !shown.contains("s3cret"), shown);
             }
         }
-        cell.must("web", "DELETE", path, "");
-        cell.must("deploy", "PUT", path, body, cell.session("deploy"));
+        calls.must("web", "DELETE", path, "");
+        calls.must("deploy", "PUT", path, body, calls.session("deploy"));
     }
 
     @Test
     void theCheckWarnsOfProtectedZnodesUntilARuleClosesThem() {
-        cell.must(OPERATOR, "PUT", "/v1/files/ls/local/zookeeper/zookeeper/open?parents=true", "");
+        calls.must(OPERATOR, "PUT", "/v1/files/ls/local/zookeeper/zookeeper/open?parents=true", "");
         createZnode("zookeeper/config", "1=world:anyone r:world:anyone");
         assertFalse(aclWarnings().contains("znodes-open"));
 
         createZnode("readable", "1=world:anyone r:world:anyone");
         createZnode("secret", "1=sasl:app r:sasl:app");
         assertTrue(aclWarnings().contains("/readable' and 1 more"));
-        cell.must(OPERATOR, "PUT", "/v1/acl-rules/ls/local/zookeeper", "{\"write\":\"a\"}");
+        calls.must(OPERATOR, "PUT", "/v1/acl-rules/ls/local/zookeeper", "{\"write\":\"a\"}");
         assertTrue(aclWarnings().contains("/secret', because"));
-        cell.must(OPERATOR, "PUT", "/v1/acl-rules/ls/local/zookeeper", "{\"read\":\"a\",\"write\":\"a\"}");
+        calls.must(OPERATOR, "PUT", "/v1/acl-rules/ls/local/zookeeper", "{\"read\":\"a\",\"write\":\"a\"}");
         assertFalse(aclWarnings().contains("znodes-open"));
         refusal("other", "GET", "/v1/files/ls/local/zookeeper/secret");
     }
 
     private static void createZnode(String path, String acl) {
-        cell.must(
+        calls.must(
                 OPERATOR,
                 "POST",
                 "/v1/txn",

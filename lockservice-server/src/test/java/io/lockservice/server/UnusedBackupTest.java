@@ -2,6 +2,8 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.backup.Restoration;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import java.net.URI;
@@ -24,7 +26,7 @@ final class UnusedBackupTest {
 
     @Test
     void aWarningSaysThatTheCellDoesNotUseTheRestoredBackup() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 3, "paxos: {leaseMs: 200, heartbeatMs: 50}\n");
+        try (LocalCell cell = new LocalCell(directory, 3, "paxos: {leaseMs: 200, heartbeatMs: 50}\n");
                 LogLines log = new LogLines(CheckpointStore.class.getName())) {
             cell.start(1, 2, 3);
             cell.awaitReady(1, 2, 3);
@@ -42,7 +44,7 @@ final class UnusedBackupTest {
             cell.start(1);
             cell.awaitReady(1);
 
-            LocalReplicas.await(
+            Waiting.until(
                     "a warning",
                     () -> !log.containing("the backup that was restored here is not used")
                             .isEmpty());

@@ -3,7 +3,9 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.backup.OfflineBackup;
 import io.lockservice.server.config.Invocation;
 import io.lockservice.server.storage.DataFile;
@@ -20,7 +22,7 @@ final class WayBackTest {
     /** A backup causes a regular checkpoint, as a large deletion does. */
     @Test
     void aDeletedFileComesBackThroughAPipeAfterLaterCheckpointsAndARestart(@TempDir Path directory) throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "journal: {segmentBytes: 16777216}")) {
+        try (LocalCell cell = new LocalCell(directory, 1, "journal: {segmentBytes: 16777216}")) {
             cell.start(1);
             cell.awaitReady(1);
             writeAndBackUp(cell, 1);
@@ -29,7 +31,7 @@ final class WayBackTest {
             writeAndBackUp(cell, 80);
             writeAndBackUp(cell, 1);
             Path firstSegment = DataFile.JOURNAL.in(cell.data(1)).resolve("segment-0000000000000001.journal");
-            LocalReplicas.await("the journal drops the deletion", () -> !Files.exists(firstSegment));
+            Waiting.until("the journal drops the deletion", () -> !Files.exists(firstSegment));
             cell.stop(1);
             cell.start(1);
             cell.awaitReady(1);
@@ -66,7 +68,7 @@ final class WayBackTest {
         }
     }
 
-    private static void writeAndBackUp(LocalReplicas cell, int writes) throws Exception {
+    private static void writeAndBackUp(LocalCell cell, int writes) throws Exception {
         for (int i = 0; i < writes; i++) {
             cell.send(1, "PUT", "/v1/files/ls/test/other", "x".repeat(250_000));
         }

@@ -3,6 +3,7 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.server.http.resource.ChannelResource;
 import io.lockservice.server.tls.TestAuthority;
 import java.net.URI;
@@ -33,7 +34,7 @@ class WithdrawnCertificateTest {
         TestAuthority.Owner stolen = authority.sign("billing");
         HttpClient former = client(stolen);
         HttpClient renewed = client(authority.sign("billing"));
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "tls: {http: true}")) {
+        try (LocalCell cell = new LocalCell(directory, 1, "tls: {http: true}")) {
             cell.start(1);
             String url = cell.replica(1).url();
             assertEquals(200, whoami(former, url).statusCode());

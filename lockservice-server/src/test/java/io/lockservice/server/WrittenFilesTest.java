@@ -4,6 +4,7 @@ import static io.lockservice.process.Capability.POSIX_MODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Needs;
 import io.lockservice.server.recovery.Quarantine;
 import io.lockservice.server.storage.DataFile;
@@ -25,7 +26,7 @@ final class WrittenFilesTest {
 
     @Test
     void everyFileIsKnownAndPrivate() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "paxos: {leaseMs: 200}")) {
+        try (LocalCell cell = new LocalCell(directory, 1, "paxos: {leaseMs: 200}")) {
             cell.start(1);
             assertEquals(200, cell.send(1, "GET", "/v1/cell/checkpoint", "").statusCode());
             cell.stop(1);
@@ -46,7 +47,7 @@ final class WrittenFilesTest {
     /** An earlier release wrote with the umask, and Kubernetes has added the access of an {@code fsGroup}. */
     @Test
     void existingDataAreClosedToOthersButNotToTheirGroup() throws Exception {
-        try (LocalReplicas cell = new LocalReplicas(directory, 1, "")) {
+        try (LocalCell cell = new LocalCell(directory, 1, "")) {
             cell.start(1);
             cell.stop(1);
             Path volume = cell.data(1);

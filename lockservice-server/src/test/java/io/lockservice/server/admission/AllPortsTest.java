@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.admission.PortClient.Outcome;
 import io.lockservice.server.tls.TestAuthority;
 import io.vertx.core.json.JsonArray;
@@ -18,6 +18,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
@@ -134,10 +134,8 @@ final class AllPortsTest {
     }
 
     private static void await(String what, Callable<Boolean> isSo) throws Exception {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        for (Backoff backoff = new Backoff(); !isSo.call(); backoff.pause()) {
-            assertTrue(System.nanoTime() - endNanos < 0, "not in time: " + what + "\n" + cell.log(1));
-        }
+        // The limit is less than the time after which a port closes any idle connection.
+        Waiting.await(what).atMost(Duration.ofSeconds(30)).until(isSo);
     }
 
     /** What {@code /v1/quotas} shows. */

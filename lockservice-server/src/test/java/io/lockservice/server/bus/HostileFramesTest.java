@@ -1,13 +1,13 @@
 package io.lockservice.server.bus;
 
-import static io.lockservice.server.bus.TestCell.await;
-import static io.lockservice.server.bus.TestCell.line;
-import static io.lockservice.server.bus.TestCell.message;
-import static io.lockservice.server.bus.TestCell.send;
-import static io.lockservice.server.bus.TestCell.untilOn;
+import static io.lockservice.server.bus.Buses.line;
+import static io.lockservice.server.bus.Buses.message;
+import static io.lockservice.server.bus.Buses.send;
+import static io.lockservice.server.bus.Buses.untilOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.replica.MessageCodec;
 import io.lockservice.server.LogLines;
 import io.lockservice.wire.WireWriter;
@@ -33,11 +33,11 @@ import org.junit.jupiter.api.Timeout;
 class HostileFramesTest {
     private static final DeliveryOptions CODEC = new DeliveryOptions().setCodecName(EnvelopeCodec.NAME);
 
-    private final TestCell cell = new TestCell(2);
+    private final Buses cell = new Buses(2);
     private ReplicaBus one = cell.open(1, 1);
     private ReplicaBus two = cell.open(2, 1);
     private final EventBus raw = one.vertx().eventBus();
-    private final String address = new Addresses(TestCell.CELL).of(2);
+    private final String address = new Addresses(Buses.CELL).of(2);
 
     @BeforeEach
     void exchange() {
@@ -55,7 +55,7 @@ class HostileFramesTest {
     @Test
     void damagedEnvelopesAreDroppedAndCounted() {
         Random random = new Random(5);
-        byte[] good = envelope(TestCell.CELL, 1, 2).seal();
+        byte[] good = envelope(Buses.CELL, 1, 2).seal();
         for (int i = 0; i < 200; i++) {
             byte[] damaged = good.clone();
             damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
@@ -68,8 +68,8 @@ class HostileFramesTest {
     @Test
     void envelopesOfOthersAreDroppedAndCounted() {
         raw.send(address, envelope("rome", 1, 2).seal(), CODEC);
-        raw.send(address, envelope(TestCell.CELL, 2, 2).seal(), CODEC);
-        raw.send(address, envelope(TestCell.CELL, 3, 2).seal(), CODEC);
+        raw.send(address, envelope(Buses.CELL, 2, 2).seal(), CODEC);
+        raw.send(address, envelope(Buses.CELL, 3, 2).seal(), CODEC);
         untilOn(two, bus -> {}, () -> two.status().fromNonMembers() == 3);
         assertEquals(1, cell.received(2).size());
     }
@@ -85,7 +85,7 @@ class HostileFramesTest {
         byte[] newer = {(byte) 200, 1, 2};
         WireWriter known = new WireWriter();
         MessageCodec.write(message(5), known);
-        Envelope mixed = new Envelope(TestCell.CELL, 1, new Incarnation(1, 7), 2, List.of(newer, known.toBytes()));
+        Envelope mixed = new Envelope(Buses.CELL, 1, new Incarnation(1, 7), 2, List.of(newer, known.toBytes()));
         raw.send(address, mixed.seal(), CODEC);
         untilOn(two, bus -> {}, () -> cell.received(2).contains(line(1, 5)));
         assertEquals(1, two.status().damaged());
@@ -148,7 +148,7 @@ class HostileFramesTest {
     void framesForUnknownAddressesAndCodecsAreIgnored() {
         raw.registerCodec(new OtherCodec());
         raw.send(address, new byte[] {1}, new DeliveryOptions().setCodecName("unknown"));
-        await(raw.sender(new Addresses("rome").of(2), CODEC)
+        Waiting.result(raw.sender(new Addresses("rome").of(2), CODEC)
                 .write(new byte[] {1})
                 .transform(outcome -> io.vertx.core.Future.succeededFuture(outcome.failed())));
         assertEquals(0, two.status().damaged());

@@ -1,10 +1,10 @@
 package io.lockservice.server.bus;
 
-import static io.lockservice.server.bus.TestCell.line;
-import static io.lockservice.server.bus.TestCell.message;
-import static io.lockservice.server.bus.TestCell.peer;
-import static io.lockservice.server.bus.TestCell.send;
-import static io.lockservice.server.bus.TestCell.untilOn;
+import static io.lockservice.server.bus.Buses.line;
+import static io.lockservice.server.bus.Buses.message;
+import static io.lockservice.server.bus.Buses.peer;
+import static io.lockservice.server.bus.Buses.send;
+import static io.lockservice.server.bus.Buses.untilOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -44,13 +44,13 @@ class MutualTlsTest {
     private static final TestAuthority ROGUES = new TestAuthority("rogues");
     private static Tls members = new Tls(directory, directory, directory);
 
-    private final CellConfig plain = CellConfig.of(TestCell.CELL, TestCell.members(3));
+    private final CellConfig plain = CellConfig.of(Buses.CELL, Buses.members(3));
     private final String engine;
-    private final TestCell cell;
+    private final Buses cell;
 
     MutualTlsTest(String engine) {
         this.engine = engine;
-        this.cell = new TestCell(withTls(members));
+        this.cell = new Buses(withTls(members));
     }
 
     private CellConfig withTls(Tls files) {

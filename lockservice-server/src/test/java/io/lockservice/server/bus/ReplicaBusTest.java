@@ -1,12 +1,11 @@
 package io.lockservice.server.bus;
 
-import static io.lockservice.server.bus.TestCell.await;
-import static io.lockservice.server.bus.TestCell.line;
-import static io.lockservice.server.bus.TestCell.message;
-import static io.lockservice.server.bus.TestCell.peer;
-import static io.lockservice.server.bus.TestCell.runOn;
-import static io.lockservice.server.bus.TestCell.send;
-import static io.lockservice.server.bus.TestCell.untilOn;
+import static io.lockservice.server.bus.Buses.line;
+import static io.lockservice.server.bus.Buses.message;
+import static io.lockservice.server.bus.Buses.peer;
+import static io.lockservice.server.bus.Buses.runOn;
+import static io.lockservice.server.bus.Buses.send;
+import static io.lockservice.server.bus.Buses.untilOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.process.Waiting;
 import io.lockservice.replica.CellIdentity.Verdict;
 import io.lockservice.replica.Message;
 import io.lockservice.server.LogLines;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ReplicaBusTest {
-    private final TestCell cell = new TestCell(3);
+    private final Buses cell = new Buses(3);
 
     @AfterEach
     void close() {
@@ -104,10 +104,10 @@ class ReplicaBusTest {
 
     @Test
     void aHostMayBeAName() {
-        List<Member> named = TestCell.members(2).stream()
+        List<Member> named = Buses.members(2).stream()
                 .map(member -> new Member(member.id(), "localhost", "127.0.0.1", member.bus(), 1, 0))
                 .toList();
-        try (TestCell other = new TestCell(CellConfig.of("rome", named))) {
+        try (Buses other = new Buses(CellConfig.of("rome", named))) {
             ReplicaBus one = other.open(1, 1);
             ReplicaBus two = other.open(2, 1);
             send(one, 2, 1);
@@ -124,8 +124,8 @@ class ReplicaBusTest {
         List<Member> moved = List.of(
                 members.get(0), new Member(2, "127.0.0.1", three.bus(), 1), new Member(3, "127.0.0.1", two.bus(), 1));
         ReplicaBus one = cell.open(1, 1);
-        ReplicaBus nowTwo = cell.open(CellConfig.of(TestCell.CELL, moved), 2, 1);
-        cell.open(CellConfig.of(TestCell.CELL, moved), 3, 1);
+        ReplicaBus nowTwo = cell.open(CellConfig.of(Buses.CELL, moved), 2, 1);
+        cell.open(CellConfig.of(Buses.CELL, moved), 3, 1);
         untilOn(
                 nowTwo,
                 bus -> {
@@ -153,7 +153,7 @@ class ReplicaBusTest {
     @Test
     void ignoresReplicasThatAreNotInTheCell() {
         List<Member> onlyTwo = List.of(cell.config().member(2).orElseThrow());
-        ReplicaBus two = cell.open(CellConfig.of(TestCell.CELL, onlyTwo), 2, 1);
+        ReplicaBus two = cell.open(CellConfig.of(Buses.CELL, onlyTwo), 2, 1);
         send(cell.open(1, 1), 2, 1);
         untilOn(two, bus -> {}, () -> two.status().fromNonMembers() == 1);
         assertEquals(List.of(), cell.received(2));
@@ -195,7 +195,7 @@ class ReplicaBusTest {
         Member one = cell.config().member(1).orElseThrow();
         try (ServerSocket other = new ServerSocket(one.bus(), 1, InetAddress.getLoopbackAddress())) {
             Future<ReplicaBus> opening = ReplicaBus.open(cell.config(), 1, new Incarnation(1, 7));
-            await(opening.transform(outcome -> Future.succeededFuture(outcome.failed())));
+            Waiting.result(opening.transform(outcome -> Future.succeededFuture(outcome.failed())));
             BusException failure = assertInstanceOf(BusException.class, opening.cause());
             String message = String.valueOf(failure.getMessage());
             assertTrue(message.contains("127.0.0.1:" + other.getLocalPort()), message);
@@ -217,10 +217,10 @@ class ReplicaBusTest {
     @Test
     void refusesToListenOnAPortThatItsTransportDoesNotGuard() {
         Member self = cell.config().replicas().get(0);
-        StaticClusterManager nodes = new StaticClusterManager(new Addresses(TestCell.CELL), Addresses.node(self.id()));
+        StaticClusterManager nodes = new StaticClusterManager(new Addresses(Buses.CELL), Addresses.node(self.id()));
         Future<?> opened = BusVertx.open(self, nodes, new BusTransport(self.bus() + 1, null, 1_000));
 
-        Throwable refusal = await(opened.transform(result -> Future.succeededFuture(result.cause())));
+        Throwable refusal = Waiting.result(opened.transform(result -> Future.succeededFuture(result.cause())));
         assertInstanceOf(BusException.class, refusal);
         assertTrue(String.valueOf(refusal.getMessage()).contains("no TLS and no limit for frames"), refusal::toString);
         assertEquals(2, cell.open(self.id(), 1).status().peers().size(), "the port is free again");

@@ -1,8 +1,7 @@
 package io.lockservice.server.bus;
 
-import static io.lockservice.server.bus.TestCell.await;
-import static io.lockservice.server.bus.TestCell.peer;
-import static io.lockservice.server.bus.TestCell.untilOn;
+import static io.lockservice.server.bus.Buses.peer;
+import static io.lockservice.server.bus.Buses.untilOn;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.process.Waiting;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.config.CellConfig;
@@ -45,10 +45,10 @@ class StoppedPeerTest {
     @Test
     void limitsPendingDataAndClosesTheConnectionInTheEnd() throws IOException {
         try (ServerSocket stopped = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Member one = TestCell.members(1).get(0);
+            Member one = Buses.members(1).get(0);
             Member two = new Member(2, "127.0.0.1", stopped.getLocalPort(), 1);
-            CellConfig config = CellConfig.of(TestCell.CELL, List.of(one, two));
-            try (TestCell cell = new TestCell(config)) {
+            CellConfig config = CellConfig.of(Buses.CELL, List.of(one, two));
+            try (Buses cell = new Buses(config)) {
                 ReplicaBus bus = cell.open(1, 1);
                 long heapBefore = usedHeap();
                 long mostPending = flood(bus, TURNS);
@@ -75,9 +75,9 @@ class StoppedPeerTest {
         try (ServerSocket stopped = new ServerSocket()) {
             stopped.setReceiveBufferSize(16 << 10);
             stopped.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            Member one = TestCell.members(1).get(0);
+            Member one = Buses.members(1).get(0);
             Member two = new Member(2, "127.0.0.1", stopped.getLocalPort(), 1);
-            try (TestCell cell = new TestCell(CellConfig.of(TestCell.CELL, List.of(one, two)))) {
+            try (Buses cell = new Buses(CellConfig.of(Buses.CELL, List.of(one, two)))) {
                 ReplicaBus bus = cell.open(1, 1);
                 flood(bus, TURNS / 5);
                 try (Socket unread = stopped.accept()) {
@@ -106,7 +106,7 @@ class StoppedPeerTest {
         Value value = Value.ofBytes(new byte[MESSAGE_BYTES]);
         CompletableFuture<Long> done = new CompletableFuture<>();
         turn(bus, value, turns, 0, done);
-        return await(done);
+        return Waiting.result(done);
     }
 
     private static void turn(

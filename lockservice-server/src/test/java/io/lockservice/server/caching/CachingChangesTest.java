@@ -1,5 +1,6 @@
 package io.lockservice.server.caching;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -152,10 +153,11 @@ final class CachingChangesTest extends CachingTest {
     void theExpiryOfASession() {
         // The session keeps its locks and ephemeral nodes until nobody has a copy of them.
         String file = unique("ephemeral");
-        String owner = open("owner", 1_000);
+        String owner = open();
         handle(file, owner, EPHEMERAL);
         String session = caching();
         keeps(file(file), session);
+        cell.expire(owner);
         isToldToDrop(session, file);
         assertEquals(200, get(session(owner)).status(), "it lives on");
         assertEquals("false", cacheable(read(file(file), session)));

@@ -1,11 +1,12 @@
 package io.lockservice.server.caching;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.server.contract.Answer;
-import io.lockservice.server.contract.ContractCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -124,7 +125,7 @@ final class CachingContractTest extends CachingTest {
         // "else `false` (session not opened with cache"
         String file = unique("plain");
         write(file, "");
-        for (String session : List.of(open(), open("plain", 1_000))) {
+        for (String session : List.of(open(), open("plain", LEASE_MS))) {
             assertEquals("false", cacheable(read(file(file), session)));
             assertEquals("false", cacheable(read(node(unique("plain")), session)));
         }
@@ -179,7 +180,7 @@ final class CachingContractTest extends CachingTest {
         for (String each : made) {
             underWay.add(begin("GET", node(each) + "?children=true&cache=true", "", as(session)));
             if (underWay.size() == 50) {
-                underWay.forEach(read -> assertEquals("true", cacheable(ContractCell.await(read))));
+                underWay.forEach(read -> assertEquals("true", cacheable(Waiting.result(read))));
                 underWay.clear();
             }
         }
@@ -247,7 +248,7 @@ final class CachingContractTest extends CachingTest {
         String keepAlive = session(session) + "/keepalive";
         CompletableFuture<Answer> blocked = begin("POST", keepAlive, "{\"ack\":0,\"waitMs\":60000}");
         CompletableFuture<Answer> write = beginWrite(file, "new");
-        List<JsonObject> events = besideLeaders(ContractCell.await(blocked).list("events"));
+        List<JsonObject> events = besideLeaders(Waiting.result(blocked).list("events"));
         assertEquals(1, events.size(), events.toString());
         assertEquals(Set.of("seq", "type", "name"), events.get(0).fieldNames());
         assertEquals("invalidate", events.get(0).getString("type"));
@@ -277,7 +278,10 @@ final class CachingContractTest extends CachingTest {
         String file = unique("gone");
         write(file, "old");
         long openedNanos = System.nanoTime();
-        keeps(file(file), caching(1_000));
+        if (!cacheable(read(file(file), caching(1_000))).equals("true")) {
+            // Only a read that comes after the lease gets no copy.
+            assertElapsed(1_000, openedNanos);
+        }
         done(beginWrite(file, "new"));
         assertElapsed(1_000, openedNanos);
         assertEquals("new", get(file(file)).text());
@@ -318,7 +322,7 @@ final class CachingContractTest extends CachingTest {
         takesIn(session);
         done(first);
         done(second);
-        ContractCell.await(third);
+        Waiting.result(third);
         assertEquals(List.of(), toDrop(session));
     }
 
@@ -413,8 +417,8 @@ final class CachingContractTest extends CachingTest {
         String file = cachedFile(session);
         CompletableFuture<Answer> write = beginWrite(file, "new");
         isToldToDrop(session, file);
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
-            Answer read = ContractCell.await(cell.begin(replica, "GET", file(file), new byte[0]));
+        for (int replica = 1; replica <= REPLICAS; replica++) {
+            Answer read = Waiting.result(calls.begin(replica, "GET", file(file), new byte[0]));
             assertEquals("old", read.text());
         }
         takesIn(session);

@@ -1,11 +1,12 @@
 package io.lockservice.server.caching;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.server.contract.Answer;
-import io.lockservice.server.contract.ContractCell;
 import io.lockservice.server.contract.ContractTest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -114,7 +115,7 @@ abstract class CachingTest extends ContractTest {
     }
 
     static Answer done(CompletableFuture<Answer> change) {
-        Answer done = ContractCell.await(change);
+        Answer done = Waiting.result(change);
         assertEquals(2, done.status() / 100, done.text());
         return done;
     }

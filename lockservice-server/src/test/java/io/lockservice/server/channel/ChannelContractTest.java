@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.server.channel.ChannelClient.Reply;
 import io.lockservice.server.contract.Answer;
-import io.lockservice.server.contract.ContractCell;
 import io.lockservice.server.contract.ContractTest;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class ChannelContractTest extends ContractTest {
     void theReplicaSpeaksFirst() {
         assertEquals(
                 new JsonObject()
-                        .put("cell", ContractCell.NAME)
+                        .put("cell", CELL_NAME)
                         .put("replica", REPLICA)
                         .put("windowBytes", 262_144)
                         .put("maxRequests", 1_024),
@@ -119,7 +119,7 @@ final class ChannelContractTest extends ContractTest {
         long last = write(file, "x".repeat(20_000)).getLong("modifiedRevision");
         // The replica has the write, and has woken the poll, before it answers this.
         String applied = "/v1/events?waitMs=30000&name=/ls/local/" + file + "&since=" + (last - 1);
-        ContractCell.await(cell.begin(REPLICA, "GET", applied, new byte[0]));
+        Waiting.result(calls.begin(REPLICA, "GET", applied, new byte[0]));
         channel.keepAlive(session);
         channel.giveBack();
 
@@ -153,7 +153,7 @@ final class ChannelContractTest extends ContractTest {
             })
     void readsAreTheSameByBothWays(String path) {
         write("channel-same", "content");
-        Answer byHttp = ContractCell.await(cell.begin(REPLICA, "GET", path, new byte[0]));
+        Answer byHttp = Waiting.result(calls.begin(REPLICA, "GET", path, new byte[0]));
 
         Reply byChannel = channel.get(path);
 

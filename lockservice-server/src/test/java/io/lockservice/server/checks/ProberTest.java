@@ -4,11 +4,11 @@ import static io.lockservice.process.Capability.IPV6;
 import static io.lockservice.process.Capability.MORE_LOOPBACK_ADDRESSES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Needs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.checks.Lookups.Host;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.HealthCheck;
@@ -288,9 +288,7 @@ final class ProberTest {
     private Host known(String name) {
         Host host = new Host(name);
         share = 0;
-        while (probe(host, Kind.TCP).join().equals(NO_ANSWER)) {
-            assertFalse(Thread.currentThread().isInterrupted());
-        }
+        Waiting.until("the lookup ends", () -> !probe(host, Kind.TCP).join().equals(NO_ANSWER));
         share = Integer.MAX_VALUE;
         return host;
     }

@@ -1,5 +1,6 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static io.lockservice.settings.Setting.PAXOS_WINDOW_BYTES;
 import static io.lockservice.settings.Setting.QUOTAS_DIRECTORY_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.QUOTAS_PRINCIPAL_REQUESTS;
@@ -7,6 +8,7 @@ import static io.lockservice.settings.Setting.QUOTAS_SESSION_HANDLES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonObject;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AbusiveClientsTest extends ContractTest {
     private static final String ABUSER = "Authorization: Bearer token-of-mallory";
     private static final String OTHER = "Authorization: Bearer token-of-bob";
+    private static final String PATIENTLY = "Lockservice-Timeout-Ms: 30000";
     private static final String LONG_LEASE = "{\"leaseMs\":" + LONG_LEASE_MS + "}";
     private static final int LARGE_BYTES = 200_000;
     private static final int REWRITES = 100;
@@ -50,16 +53,14 @@ class AbusiveClientsTest extends ContractTest {
     private static final int MAX_ANSWERS_PER_ROUND = 10_000;
 
     @BeforeAll
-    static void startOwnCell(@TempDir Path data) {
+    static void startOwnCell(@TempDir Path data) throws Exception {
         Settings settings = Settings.DEFAULT
                 .with(QUOTAS_PRINCIPAL_REQUESTS, 15)
                 .with(QUOTAS_SESSION_HANDLES, HANDLES)
                 .with(QUOTAS_DIRECTORY_CONTENT_BYTES, LARGE_BYTES)
                 // Without this, the log in memory would grow by more than what a leak would add.
                 .with(PAXOS_WINDOW_BYTES, 1 << 20);
-        cell = new ContractCell(data, settings, callers(data, "mallory", "bob"));
-        assertEquals(
-                200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", OTHER).status());
+        startWith(data, settings, "mallory", "bob");
     }
 
     @Test
@@ -105,19 +106,17 @@ class AbusiveClientsTest extends ContractTest {
 
     private static Answer open(String file, String session) {
         JsonObject body = new JsonObject().put("name", "/ls/local/" + file);
-        return send("POST", "/v1/handles", body.encode(), ABUSER, as(session));
+        return send("POST", "/v1/handles", body.encode(), ABUSER, PATIENTLY, as(session));
     }
 
     private static Answer ask(String method, String target, String body) {
-        return send(method, target, body, ABUSER);
+        return send(method, target, body, ABUSER, PATIENTLY);
     }
 
     /** Repeats a request of the abuser until the limit on requests lets it through. */
     private static Answer insist(String method, String target, String body) {
-        Answer answer = ask(method, target, body);
-        while (answer.status() == 429) {
-            answer = ask(method, target, body);
-        }
+        Answer answer =
+                until("the request gets through", () -> ask(method, target, body), each -> each.status() != 429);
         assertEquals(2, answer.status() / 100, answer.text());
         return answer;
     }
@@ -127,7 +126,7 @@ class AbusiveClientsTest extends ContractTest {
      * another client uses its session and a lock.
      */
     private static void abuse(Setting quota, int times, Supplier<Answer> request) {
-        Answer opened = send("POST", "/v1/sessions", LONG_LEASE, OTHER);
+        Answer opened = send("POST", "/v1/sessions", LONG_LEASE, OTHER, PATIENTLY);
         assertEquals(201, opened.status(), opened.text());
         String session = opened.json().getString("session");
         String lock = lock(unique("lock"));
@@ -136,13 +135,17 @@ class AbusiveClientsTest extends ContractTest {
             until("the quota refuses", () -> abuser.refusals(quota) > 0);
             int before = abuser.answers();
             for (int i = 0; i < ROUNDS; i++) {
-                assertServed("POST", session(session) + "/keepalive", OTHER);
-                assertServed("PUT", lock, OTHER, as(session));
-                assertServed("DELETE", lock, OTHER, as(session));
+                assertServed("POST", session(session) + "/keepalive", OTHER, PATIENTLY);
+                assertServed("PUT", lock, OTHER, PATIENTLY, as(session));
+                assertServed("DELETE", lock, OTHER, PATIENTLY, as(session));
             }
             int meanwhile = abuser.answers() - before;
             assertTrue(meanwhile < ROUNDS * MAX_ANSWERS_PER_ROUND, () -> "starved by " + meanwhile + " others");
-            until("the abuser has had its way", () -> abuser.passed() >= times);
+            // Only a lack of progress fails, however long all requests take.
+            while (abuser.passed() < times) {
+                int passed = abuser.passed();
+                until("another request gets through", () -> abuser.passed() > passed || passed >= times);
+            }
         }
         long grownBytes = usedBytes() - usedBytes;
         assertTrue(grownBytes < MAX_GROWTH_BYTES, () -> "grown by " + grownBytes + " bytes");
@@ -200,7 +203,7 @@ class AbusiveClientsTest extends ContractTest {
         @Override
         public void close() {
             stopping = true;
-            loops.forEach(ContractCell::await);
+            loops.forEach(Waiting::result);
             threads.shutdown();
         }
     }

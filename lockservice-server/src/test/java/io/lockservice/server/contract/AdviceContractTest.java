@@ -1,8 +1,10 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +61,7 @@ final class AdviceContractTest extends ContractTest {
         CompletableFuture<Answer> waiting = begin("PUT", lock(name), "{\"waitMs\":40000}", as(open()));
         until("the session waits", () -> !get(lock(name)).list("waiters").isEmpty());
         send("DELETE", node(name), "");
-        expect(ContractCell.await(waiting), "no-such-node", "ask for the lock again");
+        expect(Waiting.result(waiting), "no-such-node", "ask for the lock again");
     }
 
     @Test

@@ -1,77 +1,67 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.api.StaticToken;
-import io.lockservice.process.Backoff;
-import io.lockservice.server.config.CellConfig.Security;
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
+import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cell for all tests of a class. Each test uses its own names. */
-@Timeout(300)
 public abstract class ContractTest {
     /** Longer than any test takes. */
     protected static final long LONG_LEASE_MS = 600_000;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    protected static final String CELL_NAME = "paris";
+    protected static final int REPLICAS = 3;
+
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     @SuppressWarnings("NullAway.Init") // By startCell, or by a class with its own cell.
-    protected static ContractCell cell;
+    protected static LocalCell cell;
+
+    @SuppressWarnings("NullAway.Init") // With the cell.
+    protected static ContractCalls calls;
 
     /** This class starts the cell itself. JUnit runs {@link #startCell} even if a subclass hides it. */
     @Retention(RetentionPolicy.RUNTIME)
     public @interface OwnCell {}
 
     @BeforeAll
-    protected static void startCell(@TempDir Path data, TestInfo test) {
-        Class<?> tests = test.getTestClass().orElseThrow();
-        if (tests.isAnnotationPresent(OwnCell.class)) {
-            return;
+    protected static void startCell(@TempDir Path data, TestInfo test) throws Exception {
+        if (!test.getTestClass().orElseThrow().isAnnotationPresent(OwnCell.class)) {
+            startWith(data, Settings.DEFAULT);
         }
-        cell = new ContractCell(data, Settings.DEFAULT, Security.DEFAULT);
-        // The first request waits for the first leader, which the tests are not about.
-        assertEquals(
-                200,
-                send("GET", "/v1/cell", "", "Lockservice-Timeout-Ms: 30000").status());
+    }
+
+    /** Starts the cell. With {@code principals} it serves only them, each with the token {@code token-of-<principal>}. */
+    protected static void startWith(Path data, Settings settings, String... principals) throws Exception {
+        LocalCell.writeTokens(data, principals);
+        cell = new LocalCell(
+                data, CELL_NAME, REPLICAS, principals.length == 0 ? "" : "security: {tokens: tokens.txt}", "dns");
+        // The leader changes only when a test moves it. With the usual lease, a busy machine would cause elections,
+        // and a new leader rightly forgets cache entries and renews leases.
+        cell.configure(settings.with(Setting.PAXOS_LEASE_MS, 30_000));
+        calls = new ContractCalls(cell.started());
     }
 
     @AfterAll
     protected static void stopCell() {
         cell.close();
-    }
-
-    /** The rules of a cell that knows these callers, each by the token {@code token-of-<principal>}. */
-    protected static Security callers(Path directory, String... principals) {
-        List<String> tokens = Stream.of(principals)
-                .map(each -> StaticToken.of(each, "token-of-" + each).line())
-                .toList();
-        try {
-            return new Security(false, Set.of("operator"), Files.write(directory.resolve("tokens.txt"), tokens));
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
     }
 
     /** A component that no other test uses. */
@@ -81,11 +71,11 @@ public abstract class ContractTest {
 
     /** The full name, as in replies. */
     protected static String printed(String component) {
-        return "/ls/" + ContractCell.NAME + "/" + component;
+        return "/ls/" + CELL_NAME + "/" + component;
     }
 
     protected static Answer send(String method, String target, String body, String... headers) {
-        return ContractCell.await(begin(method, target, body, headers));
+        return Waiting.result(begin(method, target, body, headers));
     }
 
     protected static Answer get(String target, String... headers) {
@@ -93,7 +83,7 @@ public abstract class ContractTest {
     }
 
     protected static CompletableFuture<Answer> begin(String method, String target, String body, String... headers) {
-        return cell.begin(method, target, body.getBytes(StandardCharsets.UTF_8), headers);
+        return calls.begin(method, target, body.getBytes(StandardCharsets.UTF_8), headers);
     }
 
     /** Opens a session that outlives the test. */
@@ -234,27 +224,23 @@ public abstract class ContractTest {
         return acl;
     }
 
-    /** Waits until a condition holds. */
-    protected static void until(String what, BooleanSupplier isSo) {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        Backoff backoff = new Backoff();
-        while (!isSo.getAsBoolean()) {
-            if (System.nanoTime() - endNanos > 0) {
-                throw new AssertionError("not within " + PATIENCE + ": " + what);
-            }
-            backoff.pause();
-        }
-    }
-
     /** Waits until every replica has all writes so far. A route that answers from a replica's own state needs that. */
     protected static void untilAllHaveApplied(String... headers) {
         long revision = get("/v1/cell", headers).json().getLong("revision");
-        until("every replica has the revision " + revision, () -> cell.lowestRevision() >= revision);
+        until(
+                "every replica has the revision " + revision,
+                () -> cell.replicas().stream().allMatch(each -> each.status().revision() >= revision));
     }
 
     /** Waits until the session has expired. */
     protected static void untilEnded(String session) {
         until("the session ends", () -> get(session(session)).status() == 410);
+    }
+
+    /** Lets the lease of a session run out now, and waits for its end. A short lease might end during the test's preparations. */
+    protected static void expire(String session) {
+        cell.expire(session);
+        untilEnded(session);
     }
 
     /** Waits until another replica leads. */

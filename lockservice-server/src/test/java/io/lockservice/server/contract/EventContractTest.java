@@ -1,9 +1,11 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -201,8 +203,8 @@ final class EventContractTest extends ContractTest {
         IntStream.range(0, 5).forEach(each -> write(file, "" + each));
         long end = revision();
         Set<String> told = new HashSet<>();
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
-            Answer polled = ContractCell.await(cell.begin(
+        for (int replica = 1; replica <= REPLICAS; replica++) {
+            Answer polled = Waiting.result(calls.begin(
                     replica,
                     "GET",
                     events(file, "&waitMs=10000&since=" + (end - 1)),
@@ -210,7 +212,7 @@ final class EventContractTest extends ContractTest {
                     "Accept: application/json"));
             assertEquals(Integer.toString(replica), polled.header("Lockservice-Replica"));
             assertEquals(1, polled.list("events").size(), "this replica has seen it");
-            Answer all = ContractCell.await(cell.begin(
+            Answer all = Waiting.result(calls.begin(
                     replica, "GET", events(file, "&since=" + before), new byte[0], "Accept: application/json"));
             told.add(all.json().getJsonArray("events").encode());
             assertEquals(5, all.list("events").size());
@@ -237,10 +239,10 @@ final class EventContractTest extends ContractTest {
     void aPollIsAnsweredAtTheNextEvent() {
         String file = unique("soon");
         write(file, "");
-        CompletableFuture<Answer> waiting = cell.begin(
+        CompletableFuture<Answer> waiting = calls.begin(
                 "GET", events(file, "&waitMs=60000&since=" + revision()), new byte[0], "Accept: application/json");
         JsonObject written = write(file, "");
-        Answer polled = ContractCell.await(waiting);
+        Answer polled = Waiting.result(waiting);
         assertEquals(List.of("content-changed"), polled.texts("events", "type"));
         assertTrue(polled.json().getLong("revision") >= written.getLong("modifiedRevision"), polled.text());
     }
@@ -250,12 +252,12 @@ final class EventContractTest extends ContractTest {
         // "A `since` in the future waits."
         String file = unique("future");
         long now = write(file, "").getLong("modifiedRevision");
-        CompletableFuture<Answer> waiting = cell.begin(
+        CompletableFuture<Answer> waiting = calls.begin(
                 "GET", events(file, "&waitMs=60000&since=" + (now + 2)), new byte[0], "Accept: application/json");
         write(file, "1");
         write(file, "2");
         JsonObject third = write(file, "3");
-        Answer polled = ContractCell.await(waiting);
+        Answer polled = Waiting.result(waiting);
         assertEquals(
                 List.of(third),
                 polled.list("events").stream()
@@ -298,7 +300,7 @@ final class EventContractTest extends ContractTest {
                 .mapToObj(each -> begin("PUT", file(file), "" + each))
                 .toList();
         List<Long> revisions = writes.stream()
-                .map(ContractCell::await)
+                .map(Waiting::result)
                 .map(each -> each.json().getLong("modifiedRevision"))
                 .sorted()
                 .toList();
@@ -319,7 +321,7 @@ final class EventContractTest extends ContractTest {
                 .toList();
         Answer listing = get(node(directory) + "?children=true");
         long end = writes.stream()
-                .map(ContractCell::await)
+                .map(Waiting::result)
                 .mapToLong(each -> each.json().getLong("createdRevision"))
                 .max()
                 .orElseThrow();
@@ -338,10 +340,10 @@ final class EventContractTest extends ContractTest {
         long before = revision();
         String file = unique("expiry");
         write(file, "");
-        String closed = open("", 1_000);
+        String closed = open();
         send("DELETE", session(closed), "");
-        String session = open("", 1_000);
-        untilEnded(session);
+        String session = open();
+        expire(session);
         write(file, "");
         long end = revision();
 

@@ -3,6 +3,7 @@ package io.lockservice.server.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -28,7 +29,7 @@ final class EventStreamContractTest extends ContractTest {
 
     /** Writes the given number of files in one change, and returns its revision. */
     private static long writeTogether(String directory, int count) {
-        Answer done = ContractCell.await(beginWriting(directory, count));
+        Answer done = Waiting.result(beginWriting(directory, count));
         assertEquals(200, done.status(), done.text());
         return done.revision();
     }
@@ -49,7 +50,7 @@ final class EventStreamContractTest extends ContractTest {
         // `data:`"
         String file = unique("stream");
         Answer created = send("PUT", file(file), "1");
-        try (EventReader stream = cell.stream(1, events(file, "&since=" + created.revision()), STREAM)) {
+        try (EventReader stream = calls.stream(1, events(file, "&since=" + created.revision()), STREAM)) {
             assertEquals(200, stream.status());
             assertEquals("text/event-stream", stream.contentType());
             EventReader.Sent ready = stream.next();
@@ -79,9 +80,9 @@ final class EventStreamContractTest extends ContractTest {
         // "Served by every replica from its own state."
         String file = unique("each");
         Answer created = send("PUT", file(file), "");
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             try (EventReader stream =
-                    cell.stream(replica, events(file, "&since=" + (created.revision() - 1)), STREAM)) {
+                    calls.stream(replica, events(file, "&since=" + (created.revision() - 1)), STREAM)) {
                 assertEquals(created.revision() - 1, stream.next().data().getLong("revision"));
                 assertEquals(created.json(), stream.next().data().getJsonObject("stat"));
             }
@@ -93,7 +94,7 @@ final class EventStreamContractTest extends ContractTest {
         String file = unique("now");
         Answer created = send("PUT", file(file), "");
         int leader = get("/v1/cell").json().getInteger("leader");
-        try (EventReader stream = cell.stream(leader, events(file, ""), STREAM)) {
+        try (EventReader stream = calls.stream(leader, events(file, ""), STREAM)) {
             assertTrue(stream.next().data().getLong("revision") >= created.revision());
             Answer changed = send("PUT", file(file), "");
             assertEquals(changed.revision() + "-1", stream.next().id(), "what was before is not told");
@@ -110,9 +111,9 @@ final class EventStreamContractTest extends ContractTest {
         String below = printed(directory) + "/";
         long later = write(directory + "/later", "").getLong("createdRevision");
 
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             try (EventReader stream =
-                    cell.stream(replica, events(directory, "&since=0"), STREAM, "Last-Event-ID: " + revision + "-1")) {
+                    calls.stream(replica, events(directory, "&since=0"), STREAM, "Last-Event-ID: " + revision + "-1")) {
                 assertEquals("ready", stream.next().type());
                 List<EventReader.Sent> events = stream.next(3);
                 assertEquals(
@@ -122,7 +123,7 @@ final class EventStreamContractTest extends ContractTest {
                         List.of(below + "2", below + "3", below + "later"),
                         events.stream().map(EventReader.Sent::name).toList());
             }
-            try (EventReader stream = cell.stream(replica, events(directory, "&since=" + revision), STREAM)) {
+            try (EventReader stream = calls.stream(replica, events(directory, "&since=" + revision), STREAM)) {
                 stream.next();
                 assertEquals(below + "later", stream.next().name());
             }
@@ -134,7 +135,7 @@ final class EventStreamContractTest extends ContractTest {
         // "A `since` in the future waits."
         String file = unique("future");
         long now = write(file, "").getLong("modifiedRevision");
-        try (EventReader stream = cell.stream(2, events(file, "&since=" + (now + 1)), STREAM)) {
+        try (EventReader stream = calls.stream(2, events(file, "&since=" + (now + 1)), STREAM)) {
             assertEquals(now + 1, stream.next().data().getLong("revision"));
             write(file, "");
             long told = write(file, "").getLong("modifiedRevision");
@@ -146,7 +147,7 @@ final class EventStreamContractTest extends ContractTest {
     @ValueSource(strings = {"*/*", "text/*", "text/event-stream, application/json", "application/json;q=0.5, */*"})
     void aStreamIsTheDefaultIfAcceptAllowsBoth(String accept) {
         // "The default where `Accept` leaves it open and there is no `waitMs`."
-        try (EventReader stream = cell.stream(1, events(unique("open"), ""), "Accept: " + accept)) {
+        try (EventReader stream = calls.stream(1, events(unique("open"), ""), "Accept: " + accept)) {
             assertEquals("text/event-stream", stream.contentType());
             assertEquals("ready", stream.next().type());
         }
@@ -155,7 +156,7 @@ final class EventStreamContractTest extends ContractTest {
     @Test
     void withoutAcceptWaitMsSelectsAPoll() {
         String file = unique("plain");
-        try (EventReader stream = cell.stream(1, events(file, ""))) {
+        try (EventReader stream = calls.stream(1, events(file, ""))) {
             assertEquals("text/event-stream", stream.contentType());
         }
         Answer polled = get(events(file, "&waitMs=1"));
@@ -184,12 +185,12 @@ final class EventStreamContractTest extends ContractTest {
             List<CompletableFuture<Answer>> writes = Stream.generate(() -> beginWriting(directory, 128))
                     .limit(AT_ONCE)
                     .toList();
-            writes.forEach(each -> assertEquals(200, ContractCell.await(each).status()));
+            writes.forEach(each -> assertEquals(200, Waiting.result(each).status()));
         }
 
         long newest = get("/v1/cell").revision();
 
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             Answer last = poll(replica, directory, newest - 1, 20_000);
             assertEquals(newest, last.json().getLong("revision"), "this replica has seen it all");
             Answer refused = poll(replica, directory, first - 1, 0);
@@ -206,6 +207,6 @@ final class EventStreamContractTest extends ContractTest {
 
     private static Answer poll(int replica, String directory, long since, long waitMs) {
         String target = events(directory, "&since=" + since + "&waitMs=" + waitMs);
-        return ContractCell.await(cell.begin(replica, "GET", target, new byte[0]));
+        return Waiting.result(calls.begin(replica, "GET", target, new byte[0]));
     }
 }

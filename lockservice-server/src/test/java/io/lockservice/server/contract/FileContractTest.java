@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -26,12 +27,12 @@ final class FileContractTest extends ContractTest {
         // "the raw content, `ETag: "<instance>.<contentGeneration>"`"
         String file = unique("raw");
         byte[] bytes = {0, (byte) 0xFF, '\r', '\n', (byte) 0xC3};
-        Answer written = ContractCell.await(cell.begin("PUT", file(file), bytes));
+        Answer written = Waiting.result(calls.begin("PUT", file(file), bytes));
         assertEquals(201, written.status(), written.text());
         assertEquals(tag(written.json()), written.header("ETag"));
 
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
-            Answer read = ContractCell.await(cell.begin(replica, "GET", file(file), new byte[0]));
+        for (int replica = 1; replica <= REPLICAS; replica++) {
+            Answer read = Waiting.result(calls.begin(replica, "GET", file(file), new byte[0]));
             assertEquals(200, read.status());
             assertArrayEquals(bytes, read.body().getBytes());
             assertEquals(tag(written.json()), read.header("ETag"));
@@ -81,9 +82,9 @@ final class FileContractTest extends ContractTest {
         String file = unique("large");
         assertEquals(
                 201,
-                ContractCell.await(cell.begin("PUT", file(file), new byte[MOST_BYTES]))
+                Waiting.result(calls.begin("PUT", file(file), new byte[MOST_BYTES]))
                         .status());
-        Answer refused = ContractCell.await(cell.begin("PUT", file(file), new byte[MOST_BYTES + 1]));
+        Answer refused = Waiting.result(calls.begin("PUT", file(file), new byte[MOST_BYTES + 1]));
         assertEquals("413 content-too-large", refused.outcome());
         assertEquals(MOST_BYTES, refused.json().getInteger("limit"));
         assertEquals(MOST_BYTES, get(file(file)).body().length());
@@ -301,15 +302,15 @@ final class FileContractTest extends ContractTest {
         // both to the master.
         // Here any replica forwards them (docs/adr/0004-every-call-has-a-request-id.md).
         String file = unique("anywhere");
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             byte[] content = Integer.toString(replica).getBytes(StandardCharsets.UTF_8);
             assertEquals(
                     2,
-                    ContractCell.await(cell.begin(replica, "PUT", file(file), content))
+                    Waiting.result(calls.begin(replica, "PUT", file(file), content))
                                     .status()
                             / 100);
-            int next = replica % ContractCell.REPLICAS + 1;
-            Answer read = ContractCell.await(cell.begin(next, "GET", file(file), new byte[0]));
+            int next = replica % REPLICAS + 1;
+            Answer read = Waiting.result(calls.begin(next, "GET", file(file), new byte[0]));
             assertEquals(Integer.toString(replica), read.text());
         }
     }
@@ -319,8 +320,7 @@ final class FileContractTest extends ContractTest {
         // Burrows, section 2.3: names are /ls/<cell>/...; `local` stands for the cell that answers.
         String file = unique("name");
         write(file, "content");
-        assertEquals(
-                "content", get("/v1/files/ls/" + ContractCell.NAME + "/" + file).text());
+        assertEquals("content", get("/v1/files/ls/" + CELL_NAME + "/" + file).text());
         assertEquals(printed(file), stat(file).getString("name"));
         assertEquals("421 wrong-cell", get("/v1/files/ls/elsewhere/" + file).outcome());
     }

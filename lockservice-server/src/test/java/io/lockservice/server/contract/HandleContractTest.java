@@ -1,9 +1,11 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -241,14 +243,14 @@ final class HandleContractTest extends ContractTest {
         // lock-delay"
         String file = unique("delay");
         write(file, "");
-        String session = open("", 1_000);
+        String session = open();
         String handle = handle(
                 file,
                 session,
                 new JsonObject().put("modes", new JsonArray().add("lock")).put("lockDelayMs", 60_000));
         assertEquals(200, through(handle, "PUT locks", file).status());
 
-        untilEnded(session);
+        expire(session);
 
         Answer refused = acquire(file, open(), "");
         assertEquals("409 lock-delayed", refused.outcome());
@@ -293,7 +295,7 @@ final class HandleContractTest extends ContractTest {
 
         moveLeader();
 
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             assertEquals("content", through(handle, "GET files", file).text(), "at each replica");
             assertEquals("404 not-found", through(closed, "GET files", file).outcome());
             assertEquals(
@@ -310,7 +312,7 @@ final class HandleContractTest extends ContractTest {
         write(file, "content");
         String reading = handle(file, open(), "read");
         String writing = handle(file, open(), "write");
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             String target = file(file) + "?consistency=stale&handle=";
             // Another replica learns of the handles a moment later.
             until("the replica has", () -> get(target + reading).status() == 200);
@@ -351,7 +353,7 @@ final class HandleContractTest extends ContractTest {
         CompletableFuture<Answer> waits = begin("PUT", lock(file) + "?handle=" + second, "{\"waitMs\":60000}");
         until("it waits", () -> get(lock(file)).list("waiters").size() == 1);
         assertEquals(200, through(first, "DELETE locks", file).status());
-        assertEquals(200, ContractCell.await(waits).status());
+        assertEquals(200, Waiting.result(waits).status());
     }
 
     @Test
@@ -361,9 +363,9 @@ final class HandleContractTest extends ContractTest {
         // the last operations can be lost.
         String file = unique("suffix");
         write(file, "");
-        String session = open("", 1_000);
+        String session = open();
         String handle = handle(file, session, "read", "write", "lock");
-        untilEnded(session);
+        expire(session);
         open();
         for (String request : List.of("PUT files", "GET files", "PUT locks", "DELETE nodes")) {
             assertEquals("410 session-expired", through(handle, request, file).outcome(), request);

@@ -1,5 +1,6 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.channel.ChannelClient;
-import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonArray;
@@ -32,12 +32,11 @@ final class HistoryContractTest extends ContractTest {
     private static final String GONE = "410 version-gone";
 
     @BeforeAll
-    static void startOwnCell(@TempDir Path data) {
+    static void startOwnCell(@TempDir Path data) throws Exception {
         Settings small = Settings.DEFAULT
                 .with(Setting.HTTP_MAX_BODY_BYTES, MAX_BODY_BYTES)
                 .with(Setting.CALLS_MAX_PARTS, 128);
-        cell = new ContractCell(data, small, Security.DEFAULT);
-        assertEquals(200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000").status());
+        startWith(data, small);
     }
 
     private static String history(String component) {
@@ -351,7 +350,7 @@ final class HistoryContractTest extends ContractTest {
         write(prefix + "first", "");
         long empty = now();
         writeMany(prefix, 500, "x".repeat(1_000));
-        int follower = get("/v1/cell").json().getInteger("leader") % ContractCell.REPLICAS + 1;
+        int follower = get("/v1/cell").json().getInteger("leader") % REPLICAS + 1;
         try (ChannelClient channel = new ChannelClient(cell.urls().get(follower - 1))) {
             long revision = empty;
             for (String action : List.of("delete", "create")) {

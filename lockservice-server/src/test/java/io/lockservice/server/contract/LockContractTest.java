@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,7 @@ final class LockContractTest extends ContractTest {
         String lock = unique("traced");
         String holder = open();
         byte[] note = "{\"note\":\"why\"}".getBytes(StandardCharsets.UTF_8);
-        Answer granted = ContractCell.await(cell.begin(replica, "PUT", lock(lock), note, as(holder), header));
+        Answer granted = Waiting.result(calls.begin(replica, "PUT", lock(lock), note, as(holder), header));
         assertEquals(trace, granted.json().getString("traceId"));
         assertEquals(trace, granted(lock, holder, "").getString("traceId"), "the same grant again");
 
@@ -496,9 +497,9 @@ final class LockContractTest extends ContractTest {
         // Burrows, section 2.4 and 2.9: requests of a failed holder may still be on their way after the fail-over
         // (docs/adr/0008-lock-delays-are-counted-by-the-leader.md).
         String lock = unique("delay");
-        String session = open("", 1_000);
+        String session = open();
         granted(lock, session, "{\"lockDelayMs\":60000}");
-        untilEnded(session);
+        expire(session);
         moveLeader();
         assertEquals("409 lock-delayed", acquire(lock, open(), "").outcome());
     }

@@ -1,8 +1,10 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +14,6 @@ import org.junit.jupiter.api.Test;
 /** Sections 2 and 3 of the contract: locks after their session has expired. */
 final class LockDelayContractTest extends ContractTest {
     private static final String KEPT_LONG = "{\"lockDelayMs\":60000}";
-    private static final long LEASE_MS = 2_000;
     private static final long DELAY_MS = 400;
     private static final String OLD = "old";
 
@@ -24,18 +25,17 @@ final class LockDelayContractTest extends ContractTest {
     private static String alive;
     private static String queue;
     private static String secondOfTheQueue;
-    private static long openedNanos;
+    private static long expiredNanos;
     private static CompletableFuture<Granted> firstOfTheQueue;
 
     private record Granted(Answer answer, long atNanos) {}
 
-    /** All tests share one expired session, because each expiry takes seconds. */
+    /** All tests share one expired session. */
     @BeforeAll
     static void aSessionExpires() {
         String first = open();
         secondOfTheQueue = open();
-        openedNanos = System.nanoTime();
-        String session = open(OLD, LEASE_MS);
+        String session = open(OLD, LONG_LEASE_MS);
         delayed = unique("delayed");
         delayedToo = unique("delayed-too");
         grant = granted(delayed, session, KEPT_LONG);
@@ -53,7 +53,8 @@ final class LockDelayContractTest extends ContractTest {
         until("one waits", () -> get(lock(queue)).list("waiters").size() == 1);
         assertEquals(
                 202, acquire(queue, secondOfTheQueue, "{\"keepPlace\":true}").status());
-        untilEnded(session);
+        expiredNanos = System.nanoTime();
+        expire(session);
     }
 
     private static String reclaim(JsonObject proof) {
@@ -119,12 +120,12 @@ final class LockDelayContractTest extends ContractTest {
     @Test
     void waitersGetTheLockInOrderAfterTheLockDelay() {
         // "waiters keep their queue through a lock-delay"
-        Granted first = ContractCell.await(firstOfTheQueue);
+        Granted first = Waiting.result(firstOfTheQueue);
 
         assertEquals(200, first.answer().status(), first.answer().text());
-        long passedMs = (first.atNanos() - openedNanos) / 1_000_000;
+        long passedMs = (first.atNanos() - expiredNanos) / 1_000_000;
         // The speed of the clocks may differ by one percent.
-        assertTrue(passedMs >= (LEASE_MS + DELAY_MS) * 99 / 100, "after " + passedMs + " ms");
+        assertTrue(passedMs >= DELAY_MS * 99 / 100, "after " + passedMs + " ms");
         assertEquals(List.of(secondOfTheQueue), get(lock(queue)).texts("waiters", "session"));
     }
 

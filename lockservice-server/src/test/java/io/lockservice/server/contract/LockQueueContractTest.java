@@ -1,9 +1,11 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -65,11 +67,11 @@ final class LockQueueContractTest extends ContractTest {
         assertEquals(List.of(first, second), waiters(lock));
 
         released(lock, holder);
-        long token = ContractCell.await(firstCall).json().getLong("token");
+        long token = Waiting.result(firstCall).json().getLong("token");
         assertFalse(secondCall.isDone());
         assertEquals(List.of(second), waiters(lock));
         released(lock, first);
-        assertTrue(ContractCell.await(secondCall).json().getLong("token") > token);
+        assertTrue(Waiting.result(secondCall).json().getLong("token") > token);
     }
 
     @Test
@@ -85,11 +87,11 @@ final class LockQueueContractTest extends ContractTest {
         CompletableFuture<Answer> secondRead = queue(second, PATIENT_READER);
 
         released(lock, holder);
-        assertEquals("exclusive", ContractCell.await(write).json().getString("mode"));
+        assertEquals("exclusive", Waiting.result(write).json().getString("mode"));
         assertFalse(firstRead.isDone() || secondRead.isDone());
         released(lock, writer);
-        assertEquals(200, ContractCell.await(firstRead).status());
-        assertEquals(200, ContractCell.await(secondRead).status(), "readers are granted together");
+        assertEquals(200, Waiting.result(firstRead).status());
+        assertEquals(200, Waiting.result(secondRead).status(), "readers are granted together");
         assertEquals(List.of(first, second), get(lock(lock)).texts("holders", "session"));
     }
 
@@ -139,11 +141,11 @@ final class LockQueueContractTest extends ContractTest {
 
         assertEquals(List.of(first, second, third), waiters(lock));
         released(lock, holder);
-        assertEquals(200, ContractCell.await(firstCall).status());
+        assertEquals(200, Waiting.result(firstCall).status());
         released(lock, first);
         assertEquals(200, acquire(lock, second, KEEP).status());
         released(lock, second);
-        assertEquals(200, ContractCell.await(thirdCall).status());
+        assertEquals(200, Waiting.result(thirdCall).status());
     }
 
     /** A waiter whose lease has run out in the queue must not get the lock. */
@@ -155,10 +157,10 @@ final class LockQueueContractTest extends ContractTest {
         CompletableFuture<Answer> secondCall = queue(second, PATIENT);
 
         assertEquals(204, send("DELETE", session(first), "").status());
-        assertEquals("410 session-expired", ContractCell.await(firstCall).outcome());
+        assertEquals("410 session-expired", Waiting.result(firstCall).outcome());
         released(lock, holder);
 
-        assertEquals(second, ContractCell.await(secondCall).json().getString("session"));
+        assertEquals(second, Waiting.result(secondCall).json().getString("session"));
     }
 
     @Test
@@ -169,9 +171,9 @@ final class LockQueueContractTest extends ContractTest {
         CompletableFuture<Answer> secondCall = queue(second, PATIENT);
 
         assertEquals("{\"withdrawn\":true}", release(lock, first).text());
-        assertEquals("409 lock-held", ContractCell.await(firstCall).outcome());
+        assertEquals("409 lock-held", Waiting.result(firstCall).outcome());
         released(lock, holder);
-        assertEquals(200, ContractCell.await(secondCall).status());
+        assertEquals(200, Waiting.result(secondCall).status());
     }
 
     @Test
@@ -191,7 +193,7 @@ final class LockQueueContractTest extends ContractTest {
         assertEquals(List.of(), waiters(lock));
         assertEquals("409 lock-held", acquire(lock, second, "").outcome(), "without a wait there is no cycle");
         released(other, second);
-        assertEquals(200, ContractCell.await(waiting).status());
+        assertEquals(200, Waiting.result(waiting).status());
     }
 
     @Test
@@ -201,7 +203,7 @@ final class LockQueueContractTest extends ContractTest {
                 .map(session -> begin("PUT", lock(lock), "", as(session)))
                 .toList();
         List<String> outcomes = calls.stream()
-                .map(ContractCell::await)
+                .map(Waiting::result)
                 .map(Answer::outcome)
                 .sorted()
                 .toList();

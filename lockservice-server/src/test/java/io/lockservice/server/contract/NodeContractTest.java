@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -27,7 +28,7 @@ final class NodeContractTest extends ContractTest {
         String binary = unique("binary");
         byte[] bytes = {(byte) 0xFF, 0};
         assertEquals(
-                201, ContractCell.await(cell.begin("PUT", file(binary), bytes)).status());
+                201, Waiting.result(calls.begin("PUT", file(binary), bytes)).status());
         JsonObject withBytes = get(node(binary) + "?content=true").json();
         assertEquals(Base64.getEncoder().encodeToString(bytes), withBytes.remove("contentBase64"));
         assertEquals(stat(binary), withBytes);
@@ -37,7 +38,7 @@ final class NodeContractTest extends ContractTest {
     void listsATreeInPagesWithItsContents() {
         String top = unique("tree");
         send("PUT", file(top + "/a/Caf%C3%A9") + "?parents=true", "text");
-        ContractCell.await(cell.begin("PUT", file(top + "/b"), new byte[] {(byte) 0xFF}));
+        Waiting.result(calls.begin("PUT", file(top + "/b"), new byte[] {(byte) 0xFF}));
         String tree = node(top) + "?descendants=true";
 
         Answer first = get(tree + "&content=true&limit=2");
@@ -103,9 +104,7 @@ final class NodeContractTest extends ContractTest {
         String file = unique("in-the-root");
         write(file, "");
         Answer children = get("/v1/nodes/ls/local?children=true");
-        assertEquals(
-                "/ls/" + ContractCell.NAME,
-                children.json().getJsonObject("stat").getString("name"));
+        assertEquals("/ls/" + CELL_NAME, children.json().getJsonObject("stat").getString("name"));
         assertTrue(children.texts("children", "name").contains(printed(file)));
     }
 

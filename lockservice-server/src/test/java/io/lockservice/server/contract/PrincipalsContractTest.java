@@ -22,10 +22,8 @@ class PrincipalsContractTest extends ContractTest {
 
     /** Instead of the cell of other tests, in which every caller is anonymous. */
     @BeforeAll
-    static void startOwnCell(@TempDir Path data) {
-        cell = new ContractCell(data, Settings.DEFAULT, callers(data, "alice", "bob", "operator"));
-        assertEquals(
-                200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", OPERATOR).status());
+    static void startOwnCell(@TempDir Path data) throws Exception {
+        startWith(data, Settings.DEFAULT, "alice", "bob", "operator");
         assertEquals(
                 201,
                 send("PUT", file("acl/alice") + "?parents=true", "alice", OPERATOR)
@@ -172,7 +170,7 @@ class PrincipalsContractTest extends ContractTest {
                 List.of(
                         get("/v1/services", ALICE).texts("services", "name").contains(web),
                         get("/v1/services", BOB).texts("services", "name").contains(web)));
-        try (EventReader stream = cell.stream(1, "/v1/services/" + web, ALICE, "Accept: text/event-stream")) {
+        try (EventReader stream = calls.stream(1, "/v1/services/" + web, ALICE, "Accept: text/event-stream")) {
             assertEquals(1, stream.next().data().getJsonArray("instances").size());
         }
     }

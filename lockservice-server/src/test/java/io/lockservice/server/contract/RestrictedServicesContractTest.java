@@ -21,10 +21,8 @@ class RestrictedServicesContractTest extends ContractTest {
     private static final String HERE = "{\"address\":\"10.0.0.1\",\"port\":8080}";
 
     @BeforeAll
-    static void startOwnCell(@TempDir Path data) {
-        cell = new ContractCell(data, Settings.DEFAULT, callers(data, "alice", "bob", "operator"));
-        assertEquals(
-                200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", OPERATOR).status());
+    static void startOwnCell(@TempDir Path data) throws Exception {
+        startWith(data, Settings.DEFAULT, "alice", "bob", "operator");
         assertEquals(
                 201,
                 send("PUT", file("acl/alice") + "?parents=true", "alice", OPERATOR)
@@ -47,7 +45,7 @@ class RestrictedServicesContractTest extends ContractTest {
                         .getJsonObject("services")
                         .getJsonArray(web)
                         .size());
-        try (EventReader stream = cell.stream(1, "/v1/services/" + web, ALICE, "Accept: text/event-stream")) {
+        try (EventReader stream = calls.stream(1, "/v1/services/" + web, ALICE, "Accept: text/event-stream")) {
             assertEquals(1, stream.next().data().getJsonArray("instances").size());
         }
         assertEquals(DENIED, get("/v1/services", ALICE).outcome());

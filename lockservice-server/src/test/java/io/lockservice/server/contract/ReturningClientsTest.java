@@ -2,6 +2,7 @@ package io.lockservice.server.contract;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.process.Waiting;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -17,7 +18,7 @@ final class ReturningClientsTest extends ContractTest {
     @Tag("slow")
     void allKeepTheirSessionsAndLocks() {
         String directory = unique("returning");
-        List<String> sessions = atOnce(client -> begin("POST", "/v1/sessions", "{\"leaseMs\":60000}")).stream()
+        List<String> sessions = atOnce(client -> begin("POST", "/v1/sessions", "{\"leaseMs\":600000}")).stream()
                 .map(opened -> opened.json().getString("session"))
                 .toList();
         IntFunction<CompletableFuture<Answer>> acquire =
@@ -38,7 +39,7 @@ final class ReturningClientsTest extends ContractTest {
     private static List<Answer> atOnce(IntFunction<CompletableFuture<Answer>> request) {
         List<CompletableFuture<Answer>> begun =
                 IntStream.range(0, CLIENTS).mapToObj(request).toList();
-        List<Answer> answers = begun.stream().map(ContractCell::await).toList();
+        List<Answer> answers = begun.stream().map(Waiting::result).toList();
         answers.forEach(answer -> assertEquals(2, answer.status() / 100, answer.text()));
         return answers;
     }

@@ -1,9 +1,11 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -28,6 +30,16 @@ final class SessionContractTest extends ContractTest {
         assertTrue(remainingMs >= leaseMs - usedMs && remainingMs <= leaseMs, usedMs + " ms of " + session.encode());
     }
 
+    /** The speed of the clocks may differ by one percent. */
+    private static void assertShortLeaseIsOver(long renewedNanos) {
+        long passedMs = elapsedMs(renewedNanos);
+        assertTrue(passedMs >= SHORT_LEASE_MS * 99 / 100, "after " + passedMs + " ms");
+    }
+
+    private static Answer keepAlive(String session) {
+        return send("POST", session(session) + "/keepalive", "");
+    }
+
     private static long elapsedMs(long sinceNanos) {
         return (System.nanoTime() - sinceNanos) / 1_000_000;
     }
@@ -47,7 +59,7 @@ final class SessionContractTest extends ContractTest {
         assertEquals(12_000, session.getLong("leaseMs"));
         assertFull(12_000, session, sent);
         assertEquals("", session.getString("client"));
-        assertEquals(ContractCell.NAME, session.getString("cell"));
+        assertEquals(CELL_NAME, session.getString("cell"));
         assertEquals(200, get(opened.header("Location")).status());
     }
 
@@ -109,7 +121,7 @@ final class SessionContractTest extends ContractTest {
         // `{"waitMs":0,"ack":17}`, optional; `200` {"leaseMs","remainingMs","epoch","events":[...]}
         String session = open("", 60_000);
         long sent = System.nanoTime();
-        JsonObject kept = send("POST", session(session) + "/keepalive", "").json();
+        JsonObject kept = keepAlive(session).json();
 
         assertEquals(Set.of("leaseMs", "remainingMs", "waitedMs", "epoch", "events"), kept.fieldNames());
         assertEquals(0, kept.getLong("waitedMs"));
@@ -135,18 +147,22 @@ final class SessionContractTest extends ContractTest {
     void aKeepAliveIsAnsweredWhileHalfOfTheLeaseIsLeft() {
         // "A keep-alive renews on arrival and again with its reply; `waitMs` ... is cut so that the reply goes out
         // while half of the lease is left."
+        long renewed = System.nanoTime();
         String session = open("", SHORT_LEASE_MS);
-        long opened = System.nanoTime();
-        int turns = 0;
-        while (elapsedMs(opened) <= SHORT_LEASE_MS) {
+        // The third turn ends after the first lease.
+        for (int turn = 0; turn < 3; turn++) {
             long sent = System.nanoTime();
             Answer kept = send("POST", session(session) + "/keepalive", "{\"waitMs\":60000}");
+            if (kept.status() == 410) {
+                // The machine has paused for a whole lease. The core's tests check this rule on virtual time.
+                assertShortLeaseIsOver(renewed);
+                return;
+            }
             assertEquals(200, kept.status(), kept.text());
             assertFull(SHORT_LEASE_MS, kept.json(), sent);
-            turns++;
+            assertTrue(elapsedMs(sent) > SHORT_LEASE_MS / 3, "it is cut, but not to nothing: " + kept.text());
+            renewed = sent + kept.json().getLong("waitedMs") * 1_000_000;
         }
-        assertTrue(turns <= 4, "it is cut, but not to nothing: " + turns);
-        assertEquals(200, get(session(session)).status(), "it has outlived its first lease");
     }
 
     @ParameterizedTest
@@ -253,6 +269,13 @@ final class SessionContractTest extends ContractTest {
     @Test
     void keepAlivesDoNotDelayAScheduledEnd() {
         // "with `afterMs` that happens then, and keep-alives no longer extend it"
+        String distant = open();
+        assertEquals(
+                204, send("DELETE", session(distant) + "?afterMs=60000", "").status());
+        Answer kept = keepAlive(distant);
+        assertEquals(200, kept.status(), "it has not ended yet");
+        assertTrue(kept.json().getLong("remainingMs") <= 60_000, kept.text());
+
         String session = open();
         String lock = unique("later");
         granted(lock, session, "{\"create\":\"permanent\"}");
@@ -261,14 +284,10 @@ final class SessionContractTest extends ContractTest {
 
         assertEquals(204, send("DELETE", session(session) + "?afterMs=800", "").status());
 
-        Answer kept = send("POST", session(session) + "/keepalive", "");
-        assertEquals(200, kept.status(), "it has not ended yet");
-        assertTrue(kept.json().getLong("remainingMs") <= 800, kept.text());
-        assertEquals(200, ContractCell.await(waiter).status(), "its locks are free then");
+        until("it ends in spite of keep-alives", () -> keepAlive(session).status() != 200);
+        assertEquals(200, Waiting.result(waiter).status(), "its locks are free then");
         assertTrue(elapsedMs(asked) >= 790, "after " + elapsedMs(asked) + " ms");
-        assertEquals(
-                "410 session-expired",
-                send("POST", session(session) + "/keepalive", "").outcome());
+        assertEquals("410 session-expired", keepAlive(session).outcome());
     }
 
     @Test
@@ -322,23 +341,32 @@ final class SessionContractTest extends ContractTest {
     @Test
     void aSessionEndsWhenItsLeaseHasRunOutAndNotBefore() {
         // "never ended before its lease has run out since the last keep-alive the cell accepted"
+        long opened = System.nanoTime();
         String session = open("", SHORT_LEASE_MS);
+        until(
+                "a part of the lease has passed",
+                () -> get(session(session)).json().getLong("remainingMs", 0L) <= SHORT_LEASE_MS - 200);
+        long sent = System.nanoTime();
+        boolean isAccepted = keepAlive(session).status() == 200;
+        if (!isAccepted) {
+            assertShortLeaseIsOver(opened);
+        }
+
+        untilEnded(session);
+        assertShortLeaseIsOver(isAccepted ? sent : opened);
+        assertEquals("410 session-expired", keepAlive(session).outcome());
+    }
+
+    @Test
+    void aWaiterGetsTheLockOfAnExpiredSession() {
+        String session = open();
         String lock = unique("lease");
         granted(lock, session, "");
-        CompletableFuture<Answer> successor = begin("PUT", lock(lock), "{\"waitMs\":20000}", as(open()));
+        CompletableFuture<Answer> successor = begin("PUT", lock(lock), "{\"waitMs\":60000}", as(open()));
         until("a waiter waits", () -> get(lock(lock)).list("waiters").size() == 1);
-        long sent = System.nanoTime();
-        assertEquals(200, send("POST", session(session) + "/keepalive", "").status());
 
-        Answer granted = ContractCell.await(successor);
-        long passedMs = elapsedMs(sent);
-
-        assertEquals(200, granted.status(), granted.text());
-        // The speed of the clocks may differ by one percent.
-        assertTrue(passedMs >= SHORT_LEASE_MS * 99 / 100, "after " + passedMs + " ms");
-        assertEquals(
-                "410 session-expired",
-                send("POST", session(session) + "/keepalive", "").outcome());
+        expire(session);
+        assertEquals(200, Waiting.result(successor).status());
     }
 
     /** If leaders change more often than a lease lasts, dead sessions stay. The epoch shows that to operators. */
@@ -347,7 +375,7 @@ final class SessionContractTest extends ContractTest {
         // "A new leader gives every session a full lease, and says so in its epoch."
         long leaseMs = 60_000;
         String session = open("", leaseMs);
-        Answer kept = send("POST", session(session) + "/keepalive", "");
+        Answer kept = keepAlive(session);
         until("a part of the lease has passed", () -> remainingMs(session) <= leaseMs - 800);
         long before = remainingMs(session);
         long seen = System.nanoTime();
@@ -357,7 +385,7 @@ final class SessionContractTest extends ContractTest {
         long afterwards = remainingMs(session);
         long leftOfTheOld = before - elapsedMs(seen);
         assertTrue(afterwards > leftOfTheOld + 400, afterwards + " where " + leftOfTheOld + " would be left");
-        Answer keptAnew = send("POST", session(session) + "/keepalive", "");
+        Answer keptAnew = keepAlive(session);
         assertEquals(200, keptAnew.status());
         assertTrue(keptAnew.json().getLong("epoch") > kept.json().getLong("epoch"), keptAnew.text());
     }
@@ -384,8 +412,8 @@ final class SessionContractTest extends ContractTest {
         // Burrows, section 2.2: clients find the master by asking any replica.
         until("all name the same", () -> {
             Set<Integer> leaders = new HashSet<>();
-            for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
-                Answer asked = ContractCell.await(cell.begin(replica, "GET", "/v1/cell", new byte[0]));
+            for (int replica = 1; replica <= REPLICAS; replica++) {
+                Answer asked = Waiting.result(calls.begin(replica, "GET", "/v1/cell", new byte[0]));
                 leaders.add(asked.json().getInteger("leader"));
             }
             return leaders.size() == 1;
@@ -399,8 +427,7 @@ final class SessionContractTest extends ContractTest {
         long endsNanos = System.nanoTime() + remainingMs(session) * 1_000_000;
         for (int turn = 0; turn < 3; turn++) {
             long sent = System.nanoTime();
-            long remainingMs =
-                    send("POST", session(session) + "/keepalive", "").json().getLong("remainingMs");
+            long remainingMs = keepAlive(session).json().getLong("remainingMs");
             assertTrue(System.nanoTime() + remainingMs * 1_000_000 >= endsNanos, "it ends earlier than promised");
             endsNanos = sent + remainingMs * 1_000_000;
         }

@@ -1,8 +1,10 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -139,7 +141,8 @@ final class SessionEventContractTest extends ContractTest {
                 new JsonObject().put("name", "/ls/local").put("events", new JsonArray().add("session-expired"));
         assertEquals(
                 201, send("POST", "/v1/handles", root.encode(), as(session)).status());
-        String shortLived = open("", 1_000);
+        String shortLived = open();
+        expire(shortLived);
         until(
                 "it has expired",
                 () -> besideLeaders(told(session)).stream()
@@ -210,8 +213,7 @@ final class SessionEventContractTest extends ContractTest {
         CompletableFuture<Answer> waiting = begin("POST", session(session) + "/keepalive", PATIENT);
         write(file, "");
         assertEquals(
-                "content-changed",
-                only(ContractCell.await(waiting).list("events")).getString("type"));
+                "content-changed", only(Waiting.result(waiting).list("events")).getString("type"));
     }
 
     private static void acknowledgeAll(String session) {
@@ -256,9 +258,9 @@ final class SessionEventContractTest extends ContractTest {
         // "`ack` is the last event `seq` the client has processed"; section 1: "Any replica answers any request."
         String session = open();
         List<JsonObject> events = threeChanges(unique("again"), session);
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             byte[] body = "{\"ack\":0}".getBytes(StandardCharsets.UTF_8);
-            Answer kept = ContractCell.await(cell.begin(replica, "POST", session(session) + "/keepalive", body));
+            Answer kept = Waiting.result(calls.begin(replica, "POST", session(session) + "/keepalive", body));
             assertEquals(events, besideLeaders(kept.list("events")), "replica " + replica);
         }
 
@@ -366,7 +368,7 @@ final class SessionEventContractTest extends ContractTest {
 
         moveLeader();
 
-        Answer kept = ContractCell.await(waiting);
+        Answer kept = Waiting.result(waiting);
         assertEquals(200, kept.status(), kept.text());
         assertEquals(1, leaderChanges(kept.list("events")).size(), kept.text());
     }
@@ -414,6 +416,6 @@ final class SessionEventContractTest extends ContractTest {
         CompletableFuture<Answer> written = begin("PUT", file(file), "new");
         until("it is told", () -> !typesTold(session).isEmpty());
         assertEquals("new", get(file(file)).text());
-        assertEquals(200, ContractCell.await(written).status());
+        assertEquals(200, Waiting.result(written).status());
     }
 }

@@ -1,9 +1,11 @@
 package io.lockservice.server.contract;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonObject;
@@ -27,14 +29,11 @@ class SharesContractTest extends ContractTest {
     private static final int REQUESTS = 100;
 
     @BeforeAll
-    static void startOwnCell(@TempDir Path data) {
+    static void startOwnCell(@TempDir Path data) throws Exception {
         Settings settings = Settings.DEFAULT
                 .with(Setting.HTTP_MAX_CONNECTIONS, CONNECTIONS)
                 .with(Setting.QUOTAS_PRINCIPAL_REQUESTS, REQUESTS);
-        cell = new ContractCell(
-                data, settings, callers(data, "operator", "a", "shown", "leaker", "hasty", "wordy", "sloppy"));
-        assertEquals(
-                200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", by("a")).status());
+        startWith(data, settings, "operator", "a", "shown", "leaker", "hasty", "wordy", "sloppy");
     }
 
     private static String by(String principal) {
@@ -44,8 +43,8 @@ class SharesContractTest extends ContractTest {
     private static Answer ask(String principal, String method, String target, String body, String... headers) {
         List<String> all = new ArrayList<>(List.of(headers));
         all.add(by(principal));
-        return ContractCell.await(
-                cell.begin(1, method, target, body.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new)));
+        return Waiting.result(
+                calls.begin(1, method, target, body.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new)));
     }
 
     private static List<String> users(Answer report, String quota) {

@@ -14,6 +14,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.settings.Settings;
 import java.io.IOException;
@@ -46,7 +47,7 @@ class BoundedSpaceTest {
 
     @Test
     void theSpaceOnDiskIsBounded(@TempDir Path directory) throws Exception {
-        LoopCell.Sizes sizes = new LoopCell.Sizes(
+        WiredDrivers.Sizes sizes = new WiredDrivers.Sizes(
                 new JournalSettings(SEGMENT_BYTES, SEGMENT_BYTES, SEGMENT_BYTES, SEGMENT_BYTES / 4),
                 Settings.DEFAULT
                         .with(CHECKPOINT_LOG_BYTES, LOG_BYTES)
@@ -54,8 +55,8 @@ class BoundedSpaceTest {
                         .with(CHECKPOINT_SLOTS, 1_000_000_000));
         Path data = directory.resolve("data-1");
         long mostBytes = 0;
-        try (LoopCell cell = new LoopCell(directory, 1, sizes, journal -> journal)) {
-            LoopCell.await("it leads", () -> cell.leader() == 1);
+        try (WiredDrivers cell = new WiredDrivers(directory, 1, sizes, journal -> journal)) {
+            Waiting.until("it leads", () -> cell.leader() == 1);
             for (int round = 0; round < ROUNDS; round++) {
                 write(cell);
                 mostBytes = Math.max(mostBytes, bytes(data.resolve("journal")));
@@ -63,7 +64,7 @@ class BoundedSpaceTest {
                         count(data.resolve("checkpoints")) <= 4, "two kept, one more before the oldest goes, one new");
                 if (round % 10 == 9) {
                     // A checkpoint is written in parallel to the load, and may take a while to catch up.
-                    LoopCell.await(
+                    Waiting.until(
                             "the log is dropped",
                             () -> bytes(data.resolve("journal")) <= MOST_JOURNAL_BYTES + behind());
                 }
@@ -86,7 +87,7 @@ class BoundedSpaceTest {
         return 10L * AT_ONCE * CONTENT_BYTES;
     }
 
-    private static void write(LoopCell cell) throws Exception {
+    private static void write(WiredDrivers cell) throws Exception {
         List<CompletableFuture<Answer>> answers = new ArrayList<>();
         for (int i = 0; i < AT_ONCE; i++) {
             Request request = new Request.WriteFile(

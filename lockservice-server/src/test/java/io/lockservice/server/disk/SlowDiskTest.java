@@ -11,6 +11,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.settings.Settings;
 import java.nio.file.Path;
@@ -32,13 +33,13 @@ class SlowDiskTest {
 
     @Test
     void aLeaderWhoseDiskIsSlowHandsOver(@TempDir Path directory) throws Exception {
-        LoopCell.Sizes sizes = new LoopCell.Sizes(JOURNAL, Settings.DEFAULT);
-        try (LoopCell cell = new LoopCell(directory, 3, sizes, journal -> {
+        WiredDrivers.Sizes sizes = new WiredDrivers.Sizes(JOURNAL, Settings.DEFAULT);
+        try (WiredDrivers cell = new WiredDrivers(directory, 3, sizes, journal -> {
             SlowJournal slow = new SlowJournal(journal);
             journals.add(slow);
             return slow;
         })) {
-            LoopCell.await("somebody leads", () -> cell.leader() != 0);
+            Waiting.until("somebody leads", () -> cell.leader() != 0);
             int leader = cell.leader();
             // A new leader tolerates a slow disk for a while.
             long ledSinceNanos = System.nanoTime();
@@ -59,7 +60,7 @@ class SlowDiskTest {
         }
     }
 
-    private static void write(LoopCell cell, int through) throws Exception {
+    private static void write(WiredDrivers cell, int through) throws Exception {
         Request request = new Request.WriteFile(new Name("/ls/test/file"), Content.EMPTY, Condition.NONE, false, false);
         assertInstanceOf(
                 Reply.Written.class,

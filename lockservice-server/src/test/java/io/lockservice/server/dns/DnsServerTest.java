@@ -1,5 +1,6 @@
 package io.lockservice.server.dns;
 
+import static io.lockservice.process.Waiting.until;
 import static io.lockservice.settings.Setting.DNS_MAX_STALE_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.settings.Settings;
@@ -27,13 +29,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +47,10 @@ import org.junit.jupiter.api.Timeout;
 final class DnsServerTest {
     private static final String WEB = "web.service.paris.ls.";
     private static final int PATIENCE_MS = 20_000;
+
+    /** Longer than any wait, so that no connection ends for being idle. */
+    private static final int NEVER_IDLE_MS = 600_000;
+
     private static final int IDLE_MS = 300;
 
     private final Vertx vertx = Vertx.vertx();
@@ -54,7 +60,7 @@ final class DnsServerTest {
     private final AtomicBoolean allowsStale = new AtomicBoolean();
     private final AtomicLong nanos = new AtomicLong();
     private final DnsSettings settings = new DnsSettings(
-            Directory.CELL, "127.0.0.1", 0, Settings.DEFAULT, new DnsSettings.Limits(1_000, 10_000, 3, PATIENCE_MS));
+            Directory.CELL, "127.0.0.1", 0, Settings.DEFAULT, new DnsSettings.Limits(1_000, 10_000, 3, NEVER_IDLE_MS));
     private DnsServer server = server(settings);
 
     private DnsServer server(DnsSettings asked) {
@@ -84,7 +90,7 @@ final class DnsServerTest {
     private void open(DnsSettings asked) {
         for (int attempt = 0; server.actualPort() < 0; attempt++) {
             Future<DnsServer> opening = server.start(vertx);
-            await(opening.otherwiseEmpty());
+            Waiting.result(opening.otherwiseEmpty());
             if (opening.failed()) {
                 assertTrue(attempt < 10, String.valueOf(opening.cause()));
                 server = server(asked);
@@ -94,24 +100,8 @@ final class DnsServerTest {
 
     @AfterEach
     void close() {
-        await(server.close());
-        await(vertx.close());
-    }
-
-    private static <T> T await(Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(PATIENCE_MS, TimeUnit.MILLISECONDS);
-        } catch (Exception failed) {
-            throw new AssertionError(failed);
-        }
-    }
-
-    private static void until(String what, BooleanSupplier isSo) {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
-        while (!isSo.getAsBoolean()) {
-            assertTrue(System.nanoTime() - endNanos < 0, what);
-            LockSupport.parkNanos(1_000_000);
-        }
+        Waiting.result(server.close());
+        Waiting.result(vertx.close());
     }
 
     private DnsResponse udp(DnsQuery query) throws IOException {
@@ -206,11 +196,10 @@ final class DnsServerTest {
             });
             writer.start();
             until("it began", () -> metrics.count("TCP 0") > 0);
-            until("it stands still", () -> {
-                int before = metrics.count("TCP 0");
-                LockSupport.parkNanos(200_000_000);
-                return before == metrics.count("TCP 0");
-            });
+            AtomicInteger before = new AtomicInteger();
+            Waiting.await("it stands still")
+                    .pollInterval(Duration.ofMillis(200))
+                    .until(() -> metrics.count("TCP 0"), now -> before.getAndSet(now) == now);
             assertTrue(metrics.count("TCP 0") < asked, metrics.count("TCP 0") + " replies that nobody took");
             for (int i = 0; i < asked; i++) {
                 assertEquals(100, read(socket).count(DnsSection.ANSWER));
@@ -293,7 +282,7 @@ final class DnsServerTest {
 
     @Test
     void closesIdleConnections() throws IOException {
-        await(server.close());
+        Waiting.result(server.close());
         DnsSettings impatient = new DnsSettings(
                 Directory.CELL, "127.0.0.1", 0, Settings.DEFAULT, new DnsSettings.Limits(1, 1, 3, IDLE_MS));
         server = server(impatient);
@@ -310,7 +299,7 @@ final class DnsServerTest {
     /** Replies that were written but not read do not keep the connection open. */
     @Test
     void closesConnectionsThatReadNothing() throws IOException {
-        await(server.close());
+        Waiting.result(server.close());
         DnsSettings impatient = new DnsSettings(
                 Directory.CELL, "127.0.0.1", 0, Settings.DEFAULT, new DnsSettings.Limits(1, 1, 3, IDLE_MS));
         server = server(impatient);
@@ -395,12 +384,12 @@ final class DnsServerTest {
     void closingReleasesThePort() throws IOException {
         int before = server.actualPort();
         try (Socket socket = connect()) {
-            await(server.close());
+            Waiting.result(server.close());
             assertEquals(-1, socket.getInputStream().read());
         }
         until("the port is free", () -> isFree(before));
         server = server(new DnsSettings(Directory.CELL, "127.0.0.1", before, Settings.DEFAULT, settings.limits()));
-        await(server.start(vertx));
+        Waiting.result(server.start(vertx));
         assertEquals(before, server.actualPort());
     }
 
@@ -432,7 +421,7 @@ final class DnsServerTest {
 
     private String refusal(DnsSettings asked) {
         Future<DnsServer> refused = server(asked).start(vertx);
-        await(refused.otherwiseEmpty());
+        Waiting.result(refused.otherwiseEmpty());
         assertTrue(refused.failed());
         return String.valueOf(refused.cause().getMessage());
     }

@@ -3,6 +3,7 @@ package io.lockservice.server.evidence;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -34,10 +35,6 @@ final class ByteFlipsTest {
     private static final long SEED = Long.getLong("evidence.seed", 1);
     /** Number of failed starts after which an operator would have to help. */
     private static final int MOST_STARTS = 5;
-
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);
-    private static final long RESTART_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @Test
     void neverAWrongAnswerAndAlwaysWholeAgain(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
@@ -144,23 +141,19 @@ final class ByteFlipsTest {
         }
 
         /** Restarts the replica whenever it exits, as a supervisor does, until it has recovered. */
-        private boolean startUntilWhole(int id) throws InterruptedException {
-            long endNanos = System.nanoTime() + PATIENCE_NANOS;
-            int starts = 1;
-            cell.start(id);
-            while (System.nanoTime() - endNanos < 0) {
-                if (Whole.hasVote(cell, id)) {
+        private boolean startUntilWhole(int id) {
+            for (int starts = 0; starts < MOST_STARTS; starts++) {
+                cell.start(id);
+                try {
+                    Waiting.until(
+                            "the replica votes or exits",
+                            () -> Whole.hasVote(cell, id) || !cell.process(id).isAlive());
+                } catch (ConditionTimeoutException stuck) {
+                    return false;
+                }
+                if (cell.process(id).isAlive()) {
                     return true;
                 }
-                if (!cell.process(id).isAlive()) {
-                    if (starts == MOST_STARTS) {
-                        return false;
-                    }
-                    LockSupport.parkNanos(RESTART_NANOS);
-                    cell.start(id);
-                    starts++;
-                }
-                LockSupport.parkNanos(POLL_NANOS);
             }
             return false;
         }

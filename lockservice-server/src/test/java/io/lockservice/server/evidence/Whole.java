@@ -1,8 +1,11 @@
 package io.lockservice.server.evidence;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,14 +13,11 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Waits until a cell has recovered, and compares the replicas. */
 final class Whole {
     private static final Duration WITHIN = Duration.ofMinutes(3);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
@@ -48,17 +48,10 @@ final class Whole {
 
     /** Waits until {@code replica} has as many nodes, sessions and locks as the cell, at the same revision. */
     static void awaitSameCounts(CellProcesses cell, int replica) throws Exception {
-        long endNanos = System.nanoTime() + WITHIN.toNanos();
-        String own = "";
-        String agreed = "nothing";
-        while (!own.equals(agreed)) {
-            if (System.nanoTime() - endNanos > 0) {
-                throw new AssertionError("replica " + replica + " has " + own + " and the cell " + agreed);
-            }
-            own = counts(get(cell, replica, "/v1/cell?consistency=stale"), "no answer of its own");
-            agreed = counts(get(cell, replica, "/v1/cell"), "no answer of the cell");
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        Waiting.untilAsserted(() -> assertEquals(
+                counts(get(cell, replica, "/v1/cell"), "no answer of the cell"),
+                counts(get(cell, replica, "/v1/cell?consistency=stale"), "no answer of its own"),
+                "replica " + replica));
     }
 
     private static String counts(@Nullable HttpResponse<byte[]> answer, String none) throws IOException {
@@ -76,14 +69,9 @@ final class Whole {
     /** Waits until every file in the state of {@code replica} is that of the cell. Call this while no client writes. */
     static void awaitSameFiles(CellProcesses cell, int replica, List<FileLedger> files) throws Exception {
         for (FileLedger file : files) {
-            long endNanos = System.nanoTime() + WITHIN.toNanos();
-            while (!holdsTheSame(cell, replica, file)) {
-                if (System.nanoTime() - endNanos > 0) {
-                    throw new AssertionError("replica " + replica + " does not come to hold what the cell holds of "
-                            + file.name() + ": " + file);
-                }
-                LockSupport.parkNanos(POLL_NANOS);
-            }
+            Waiting.until(
+                    "replica " + replica + " has the cell's " + file.name() + ": " + file,
+                    () -> holdsTheSame(cell, replica, file));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.Content;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.channel.WebSocketWire;
@@ -14,9 +15,10 @@ import io.lockservice.server.http.channel.ChannelSettings;
 import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -124,9 +126,7 @@ final class ChannelBoundsTest {
         Reply.Node large = new Reply.Node(
                 ResourceTest.file("/ls/paris/x", 4 * CONTENT_BYTES), new Content(new byte[4 * CONTENT_BYTES]));
         asked.forEach(each -> each.answer().accept(ScriptedReplica.answer(large)));
-        while (ended("read", "2xx") + ended("read", "5xx") < reads.size()) {
-            Thread.onSpinWait();
-        }
+        Waiting.until("all reads end", () -> ended("read", "2xx") + ended("read", "5xx") >= reads.size());
         channel.giveBack();
         List<ChannelClient.Reply> replies = channel.replies(reads);
         List<String> outcomes =
@@ -216,13 +216,12 @@ final class ChannelBoundsTest {
             }
         });
         flood.start();
-        double before = 0;
+        AtomicInteger before = new AtomicInteger();
         // The count stays the same once the replica has stopped reading.
-        for (double now = answered(); now != before || before == 0; now = answered()) {
-            before = now;
-            LockSupport.parkNanos(300_000_000);
-        }
-        assertTrue(before < FLOOD, "the replica never stopped reading");
+        Waiting.await("the count stands still")
+                .pollInterval(Duration.ofMillis(300))
+                .until(() -> (int) answered(), now -> before.getAndSet(now) == now && now > 0);
+        assertTrue(before.get() < FLOOD, "the replica never stopped reading");
         assertTrue(flood.isAlive(), "the client is held back");
 
         for (int i = 1; i <= FLOOD; i++) {

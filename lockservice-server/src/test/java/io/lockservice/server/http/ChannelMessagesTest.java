@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.channel.WebSocketWire;
 import io.lockservice.server.http.HttpSettings.Timeouts;
@@ -280,9 +281,7 @@ final class ChannelMessagesTest extends ResourceTest {
             }
         }
         fuzzed.close();
-        while (server.metric("lockservice_http_channels") > 1) {
-            Thread.onSpinWait();
-        }
+        Waiting.until("the other channels close", () -> server.metric("lockservice_http_channels") <= 1);
         assertTrue(server.metric("lockservice_http_channel_refused_total") > 100, "most of them are no messages");
         assertEquals(200, channel.get("/health/live").status());
     }

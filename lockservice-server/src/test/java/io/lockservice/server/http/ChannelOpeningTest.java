@@ -4,6 +4,7 @@ import static io.lockservice.settings.Setting.HTTP_MAX_CONNECTIONS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.channel.WebSocketWire;
 import io.lockservice.server.http.HttpSettings.Timeouts;
@@ -11,11 +12,10 @@ import io.lockservice.server.http.channel.ChannelSettings;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,7 +132,7 @@ final class ChannelOpeningTest extends ResourceTest {
             assertEquals(
                     1, server.metric("lockservice_http_requests_seconds_count", "kind=\"read\"", "status=\"4xx\""));
         }
-        until(() -> server.metric("lockservice_http_channels") == 0);
+        Waiting.until("the channel is closed", () -> server.metric("lockservice_http_channels") == 0);
         assertEquals(0, server.metric("lockservice_http_channel_refused_total"));
     }
 
@@ -144,7 +144,10 @@ final class ChannelOpeningTest extends ResourceTest {
             replica.next();
         }
         replica.awaitGone();
-        until(() -> server.metric("lockservice_http_requests_seconds_count", "kind=\"write\"", "status=\"none\"") == 1);
+        Waiting.until(
+                "the write is given up",
+                () -> server.metric("lockservice_http_requests_seconds_count", "kind=\"write\"", "status=\"none\"")
+                        == 1);
     }
 
     @Test
@@ -156,13 +159,12 @@ final class ChannelOpeningTest extends ResourceTest {
                     second.send(Wire.request("GET", "/v1/whoami", new byte[0]));
                     assertEquals(503, second.read().status(), "there is room for one connection");
                 }
-                long endNanos = System.nanoTime() + 400_000_000;
-                while (System.nanoTime() - endNanos < 0) {
-                    LockSupport.parkNanos(10_000_000);
-                }
+                Waiting.await("the idle channel stays open")
+                        .during(Duration.ofMillis(400))
+                        .until(() -> small.metric("lockservice_http_channels") == 1);
                 assertEquals(200, channel.get("/health/live").status());
             }
-            until(() -> small.metric("lockservice_http_channels") == 0);
+            Waiting.until("the channel is closed", () -> small.metric("lockservice_http_channels") == 0);
             assertEquals(200, small.get("/health/live").status(), "the place is free again");
         }
     }
@@ -190,7 +192,7 @@ final class ChannelOpeningTest extends ResourceTest {
             assertEquals(WebSocketWire.CLOSE, close.opcode(), "one ping is enough");
             assertEquals(1008, close.closeCode());
             assertTrue(wire.isAtEnd());
-            until(() -> quick.metric("lockservice_http_channels") == 0);
+            Waiting.until("the channel is closed", () -> quick.metric("lockservice_http_channels") == 0);
         }
     }
 
@@ -199,11 +201,5 @@ final class ChannelOpeningTest extends ResourceTest {
                 Settings.DEFAULT,
                 new Timeouts(80, 150_000),
                 new ChannelSettings(256 << 10, 1_024, 4L << 20, PING_AFTER_MS, SILENT_MS));
-    }
-
-    private static void until(BooleanSupplier isSo) {
-        while (!isSo.getAsBoolean()) {
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 }

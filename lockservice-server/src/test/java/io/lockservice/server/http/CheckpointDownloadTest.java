@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Reply;
 import io.lockservice.log.CheckpointName;
-import io.lockservice.process.Backoff;
 import io.lockservice.process.Needs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.vertx.core.json.JsonObject;
@@ -125,9 +125,7 @@ final class CheckpointDownloadTest extends ResourceTest {
             assertEquals('0', body.read());
             assertTrue(isFileOpen());
         }
-        for (Backoff backoff = new Backoff(); isFileOpen(); ) {
-            backoff.pause();
-        }
+        Waiting.until("the file is closed", () -> !isFileOpen());
     }
 
     private boolean isFileOpen() throws IOException {

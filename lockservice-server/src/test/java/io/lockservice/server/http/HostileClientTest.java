@@ -13,6 +13,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.http.HttpSettings.Timeouts;
 import io.lockservice.settings.Settings;
@@ -21,9 +22,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that send too much, too slowly, too many requests at once or invalid bytes, and clients that disconnect. */
 final class HostileClientTest {
+    /** Less than the server's own timeouts, which would free the same resources. */
+    private static final Duration BEFORE_TIMEOUTS = Duration.ofSeconds(20);
+
     private static final String LOCK = "/v1/locks/ls/local/a";
     private static final String FILE = "/v1/files/ls/local/a";
     private static final int MAX_BODY = 1000;
@@ -151,11 +155,9 @@ final class HostileClientTest {
         for (Wire each : asking) {
             each.close();
         }
-        int tries = 0;
-        while (server.send("GET", FILE, "").status() != 200) {
-            assertTrue(tries++ < 1_000, "the memory is free again once the clients have disconnected");
-            LockSupport.parkNanos(5_000_000);
-        }
+        Waiting.await("the memory of the closed connections is free")
+                .atMost(BEFORE_TIMEOUTS)
+                .until(() -> server.send("GET", FILE, "").status() == 200);
     }
 
     @Test
@@ -248,7 +250,7 @@ final class HostileClientTest {
 
             first.send(ask.replace("Host", "Connection: close\r\nHost")).read();
             assertTrue(first.isClosedByServer());
-            assertTrue(isServedSoon(small, ask), "a new connection is accepted");
+            awaitServed(small, ask);
         }
     }
 
@@ -271,17 +273,15 @@ final class HostileClientTest {
     }
 
     /** A client may see the end of its connection before the server no longer counts it. */
-    private static boolean isServedSoon(HttpApiFixture server, String ask) throws IOException {
-        for (int tries = 0; tries < 1_000; tries++) {
-            try (Wire next = server.connect()) {
-                if (next.send(ask).read().status() == 200) {
-                    return true;
-                }
-            } catch (IOException closedAtOnce) {
-                Thread.onSpinWait();
-            }
-        }
-        return false;
+    private static void awaitServed(HttpApiFixture server, String ask) {
+        Waiting.await("a new connection is accepted")
+                .atMost(BEFORE_TIMEOUTS)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> {
+                    try (Wire next = server.connect()) {
+                        return next.send(ask).read().status() == 200;
+                    }
+                });
     }
 
     @Test

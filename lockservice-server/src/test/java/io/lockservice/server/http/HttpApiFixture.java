@@ -1,6 +1,7 @@
 package io.lockservice.server.http;
 
 import io.lockservice.cell.StateMachine;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Caller;
@@ -25,7 +26,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A real HTTP server in front of a scripted replica. */
@@ -95,7 +95,7 @@ final class HttpApiFixture implements AutoCloseable {
                         + (trace == null ? "" : " " + trace)
                         + (what.reason().isEmpty() ? "" : " because " + what.reason()));
         admission = new Admission(replica, callers, audit, values, metrics::quotaExceeded, System::nanoTime);
-        server = await(new HttpApi(settings, channels, admission, metrics, services(vertx)).start(vertx));
+        server = Waiting.result(new HttpApi(settings, channels, admission, metrics, services(vertx)).start(vertx));
     }
 
     HttpMetrics metrics() {
@@ -139,7 +139,7 @@ final class HttpApiFixture implements AutoCloseable {
 
     /** Closes the server, like a replica that stops. */
     void stop() {
-        await(server.close());
+        Waiting.result(server.close());
     }
 
     int port() {
@@ -165,17 +165,9 @@ final class HttpApiFixture implements AutoCloseable {
 
     @Override
     public void close() {
-        await(server.close());
-        await(vertx.close());
+        Waiting.result(server.close());
+        Waiting.result(vertx.close());
         metrics.close();
-    }
-
-    private static <T> T await(io.vertx.core.Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
     }
 
     /** A view of the services that these tests do not read. Tests with a whole cell cover its content. */

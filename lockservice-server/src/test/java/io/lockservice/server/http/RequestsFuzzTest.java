@@ -2,6 +2,7 @@ package io.lockservice.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
@@ -19,17 +20,13 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.state.Elapsed;
-import io.lockservice.server.EmbeddedCell;
-import io.lockservice.server.FreePorts;
+import io.lockservice.local.LocalCell;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.fuzz.Fuzz;
 import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.RequestTransport;
-import io.lockservice.settings.Setting;
-import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
-import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -42,12 +39,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -145,46 +139,39 @@ class RequestsFuzzTest {
     @Test
     @Tag("slow")
     void requestsToACell(@TempDir Path data) throws Exception {
-        Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        List<Integer> ports = FreePorts.take(6);
-        List<CellConfig.Member> members = IntStream.range(0, 3)
-                .mapToObj(i -> new CellConfig.Member(i + 1, "127.0.0.1", ports.get(i), ports.get(3 + i)))
-                .toList();
-        CellConfig config = CellConfig.of(HttpApiFixture.CELL, members)
-                .withSettings(Settings.DEFAULT.with(Setting.DIGEST_EVERY_SLOTS, COMPARED_SLOTS));
-        EmbeddedCell running = await(EmbeddedCell.start(config, data, failures::add));
-        byte[] open = Wire.request("POST", "/v1/sessions", LONG_LEASE.getBytes(StandardCharsets.UTF_8), PATIENT);
-        String session = send(ports.get(3), open).json().getString("session");
-        send(ports.get(3), Wire.request("PUT", "/v1/files/ls/local/f", new byte[] {'a'}));
-        String as = "Lockservice-Session: " + session;
-        send(ports.get(3), Wire.request("PUT", "/v1/locks/ls/local/held", new byte[0], as));
-        List<String> requests = REQUESTS.stream()
-                .filter(text -> NOT_FOR_CELLS.stream().noneMatch(text::contains))
-                .map(text -> text.replace("s1", session))
-                .toList();
-        Iterator<Integer> next =
-                Stream.generate(() -> ports.subList(3, 6)).flatMap(List::stream).iterator();
-        Fuzz.run(SOCKET_INPUTS, bytes(requests), Refused.class, input -> {
-            Received request = new Received(input, null);
-            Wire.Response response = send(next.next(), request.asHttp());
-            request.reply(response.status(), new RequestTransport.Body("", response.body()));
-            request.check();
-        });
-        for (int slot = 0; slot < 2 * COMPARED_SLOTS; slot++) {
-            send(next.next(), Wire.request("PUT", "/v1/files/ls/local/last", new byte[slot % 2]));
+        try (LocalCell cell =
+                new LocalCell(data, HttpApiFixture.CELL, 3, "digest: {everySlots: " + COMPARED_SLOTS + "}").started()) {
+            List<Integer> ports = cell.config().replicas().stream()
+                    .map(CellConfig.Member::http)
+                    .toList();
+            byte[] open = Wire.request("POST", "/v1/sessions", LONG_LEASE.getBytes(StandardCharsets.UTF_8), PATIENT);
+            String session = send(ports.get(0), open).json().getString("session");
+            send(ports.get(0), Wire.request("PUT", "/v1/files/ls/local/f", new byte[] {'a'}));
+            String as = "Lockservice-Session: " + session;
+            send(ports.get(0), Wire.request("PUT", "/v1/locks/ls/local/held", new byte[0], as));
+            List<String> requests = REQUESTS.stream()
+                    .filter(text -> NOT_FOR_CELLS.stream().noneMatch(text::contains))
+                    .map(text -> text.replace("s1", session))
+                    .toList();
+            Iterator<Integer> next =
+                    Stream.generate(() -> ports).flatMap(List::stream).iterator();
+            Fuzz.run(SOCKET_INPUTS, bytes(requests), Refused.class, input -> {
+                Received request = new Received(input, null);
+                Wire.Response response = send(next.next(), request.asHttp());
+                request.reply(response.status(), new RequestTransport.Body("", response.body()));
+                request.check();
+            });
+            for (int slot = 0; slot < 2 * COMPARED_SLOTS; slot++) {
+                send(next.next(), Wire.request("PUT", "/v1/files/ls/local/last", new byte[slot % 2]));
+            }
+            assertNull(cell.stopped().getNow(null));
         }
-        assertEquals(List.of(), List.copyOf(failures));
-        await(running.stop());
     }
 
     private static Wire.Response send(int port, byte[] request) throws IOException {
         try (Wire wire = new Wire(port)) {
             return wire.send(request).read();
         }
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     private static List<byte[]> bytes(List<String> texts) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.lockservice.api.Reply;
 import io.lockservice.api.StaticToken;
 import io.lockservice.log.CheckpointName;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.security.Authenticator;
@@ -21,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,12 +89,12 @@ final class RevokedDownloadTest {
         try (InputStream plain = download("application/octet-stream");
                 InputStream reported = download("application/vnd.lockservice.reported-backup")) {
             revoke();
-            while (server.audited.stream()
-                            .filter(line -> line.endsWith("unauthenticated"))
-                            .count()
-                    < 2) {
-                LockSupport.parkNanos(5_000_000);
-            }
+            Waiting.until(
+                    "both downloads are refused",
+                    () -> server.audited.stream()
+                                    .filter(line -> line.endsWith("unauthenticated"))
+                                    .count()
+                            >= 2);
             assertThrows(IOException.class, () -> plain.transferTo(OutputStream.nullOutputStream()));
             assertThrows(IOException.class, () -> reported.transferTo(OutputStream.nullOutputStream()));
         }

@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.FreePorts;
-import io.lockservice.server.ReplicaServer;
-import io.lockservice.server.config.CellConfig;
+import io.lockservice.local.LocalCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -15,7 +13,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,24 +20,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP server with a real replica, which is a cell of its own. */
 final class SingleReplicaTest {
-    private static ReplicaServer server;
+    private static LocalCell alone;
     private static int port;
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        CellConfig config = CellConfig.of(
-                "paris",
-                List.of(new CellConfig.Member(1, "127.0.0.1", FreePorts.take(1).get(0), 0)));
-        server = ReplicaServer.start(config, 1, data, failure -> {})
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get(30, TimeUnit.SECONDS);
-        port = URI.create(server.url()).getPort();
+        alone = new LocalCell(data, "paris", 1, "").started();
+        port = URI.create(alone.replica(1).url()).getPort();
     }
 
     @AfterAll
     static void stop() throws Exception {
-        server.stop().toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        alone.close();
     }
 
     private static Wire.Response send(String method, String target, String body, String... headers) {
@@ -53,8 +44,11 @@ final class SingleReplicaTest {
     }
 
     private static String openSession(String client) {
-        Wire.Response response =
-                send("POST", "/v1/sessions", "{\"client\":\"" + client + "\"}", "Lockservice-Timeout-Ms: 30000");
+        Wire.Response response = send(
+                "POST",
+                "/v1/sessions",
+                "{\"leaseMs\":600000,\"client\":\"" + client + "\"}",
+                "Lockservice-Timeout-Ms: 30000");
         assertEquals(201, response.status(), response.text());
         return "Lockservice-Session: " + response.json().getString("session");
     }

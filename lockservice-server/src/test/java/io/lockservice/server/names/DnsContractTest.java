@@ -1,11 +1,11 @@
 package io.lockservice.server.names;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.contract.ContractCell;
 import io.lockservice.server.contract.ContractTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.dns.DnsClient;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Section 6 of the contract by DNS, with the resolvers of the JDK and of Vert.x. */
 final class DnsContractTest extends ContractTest {
-    private static final String ZONE = ".service." + ContractCell.NAME + ".ls.";
+    private static final String ZONE = ".service." + CELL_NAME + ".ls.";
 
     private static void register(String service, String id, String session, String address, int port, int weight) {
         String body = "{\"address\":\"" + address + "\",\"port\":" + port + ",\"weight\":" + weight
@@ -65,7 +65,7 @@ final class DnsContractTest extends ContractTest {
 
     /** Waits until every replica gives the expected answer, because replicas learn of changes at different times. */
     private static void untilAll(String name, String type, Set<String> expected) {
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
             int asked = replica;
             until(name + " " + type + " at " + replica + " is " + expected, () -> {
                 try {
@@ -152,7 +152,7 @@ final class DnsContractTest extends ContractTest {
         Vertx vertx = Vertx.vertx();
         try {
             DnsClient client = vertx.createDnsClient(cell.dnsPorts().get(2), "127.0.0.1");
-            List<SrvRecord> places = client.resolveSRV("_" + web + "._tcp.service." + ContractCell.NAME + ".ls")
+            List<SrvRecord> places = client.resolveSRV("_" + web + "._tcp.service." + CELL_NAME + ".ls")
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get();

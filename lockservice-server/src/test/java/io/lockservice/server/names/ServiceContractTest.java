@@ -1,19 +1,18 @@
 package io.lockservice.server.names;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.contract.Answer;
-import io.lockservice.server.contract.ContractCell;
 import io.lockservice.server.contract.ContractTest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,8 +55,8 @@ final class ServiceContractTest extends ContractTest {
         assertEquals(201, made.status(), made.text());
         JsonObject expected =
                 new JsonObject(body).put("id", "1").put("session", session).put("status", "up");
-        String dns = "1." + web + ".service." + ContractCell.NAME + ".ls";
-        String tagged = ".tag." + web + ".service." + ContractCell.NAME + ".ls";
+        String dns = "1." + web + ".service." + CELL_NAME + ".ls";
+        String tagged = ".tag." + web + ".service." + CELL_NAME + ".ls";
         JsonObject tags = JsonObject.of("blue", "blue" + tagged, "eu", "eu" + tagged);
         assertEquals(expected.copy().put("service", web).put("dns", dns).put("dnsTags", tags), made.json());
         Answer shown = show(web);
@@ -121,9 +120,11 @@ final class ServiceContractTest extends ContractTest {
         String web = unique("web");
         String closing = open();
         registered(web, "1", closing);
-        registered(web, "2", open("", 1_000));
+        String expiring = open();
+        registered(web, "2", expiring);
         assertEquals(204, send("DELETE", session(closing), "").status());
         assertFalse(ids(web).contains("1"));
+        cell.expire(expiring);
         until("the other one expires", () -> ids(web).isEmpty());
     }
 
@@ -340,7 +341,6 @@ final class ServiceContractTest extends ContractTest {
         int seen = 0;
         while (seen < count) {
             Answer next = begin("GET", service(web) + "?waitMs=60000&since=" + since, "")
-                    .orTimeout(10, TimeUnit.SECONDS)
                     .join();
             polls.add(next);
             since = next.json().getLong("revision");

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.contract.Answer;
-import io.lockservice.server.contract.ContractCell;
 import io.lockservice.server.contract.ContractTest;
 import io.lockservice.server.contract.EventReader;
 import io.vertx.core.json.JsonArray;
@@ -44,8 +43,8 @@ final class ServiceStreamContractTest extends ContractTest {
         String web = unique("web");
         String session = open();
         Answer made = register(web, "a", session, "blue");
-        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
-            try (EventReader stream = cell.stream(replica, service(web), STREAM)) {
+        for (int replica = 1; replica <= REPLICAS; replica++) {
+            try (EventReader stream = calls.stream(replica, service(web), STREAM)) {
                 assertEquals(200, stream.status());
                 assertEquals("text/event-stream", stream.contentType());
                 EventReader.Sent first = stream.next();
@@ -70,7 +69,7 @@ final class ServiceStreamContractTest extends ContractTest {
         String web = unique("web");
         String session = open();
         long known = register(web, "a", session, "blue").revision();
-        try (EventReader stream = cell.stream(2, service(web) + "?changes=true&tag=blue&since=" + known, STREAM)) {
+        try (EventReader stream = calls.stream(2, service(web) + "?changes=true&tag=blue&since=" + known, STREAM)) {
             assertEquals(List.of("a"), ids(stream.next()));
             register(web, "b", session, "blue");
             EventReader.Sent came = stream.next();
@@ -84,7 +83,7 @@ final class ServiceStreamContractTest extends ContractTest {
     @Test
     void reportsTheFirstInstanceAndTheEndOfTheLast() {
         String web = unique("web");
-        try (EventReader stream = cell.stream(2, service(web), STREAM)) {
+        try (EventReader stream = calls.stream(2, service(web), STREAM)) {
             assertEquals(List.of(), ids(stream.next()));
             String session = open();
             register(web, "a", session, "blue");
@@ -102,7 +101,7 @@ final class ServiceStreamContractTest extends ContractTest {
         for (String since : List.of("?since=" + made.revision(), "?since=0")) {
             // Last-Event-ID takes precedence over "since".
             String lastSeen = "Last-Event-ID: " + (since.equals("?since=0") ? made.revision() : "");
-            try (EventReader stream = cell.stream(1, service(web) + since, STREAM, lastSeen)) {
+            try (EventReader stream = calls.stream(1, service(web) + since, STREAM, lastSeen)) {
                 assertEquals(200, stream.status(), "it is connected before there is anything to tell");
                 String id = "b" + since.length();
                 register(web, id, session, "blue");
@@ -117,7 +116,7 @@ final class ServiceStreamContractTest extends ContractTest {
     void aRevisionOfAnotherCellStartsFromTheBeginning() {
         String web = unique("web");
         register(web, "a", open(), "blue");
-        try (EventReader stream = cell.stream(2, service(web), STREAM, "Last-Event-ID: 99000000")) {
+        try (EventReader stream = calls.stream(2, service(web), STREAM, "Last-Event-ID: 99000000")) {
             assertEquals(200, stream.status());
             assertEquals(List.of("a"), ids(stream.next()));
         }
@@ -128,7 +127,7 @@ final class ServiceStreamContractTest extends ContractTest {
         String web = unique("web");
         String session = open();
         register(web, "a", session, "blue");
-        try (EventReader stream = cell.stream(3, service(web) + "?tag=green", STREAM)) {
+        try (EventReader stream = calls.stream(3, service(web) + "?tag=green", STREAM)) {
             assertEquals(List.of(), ids(stream.next()));
             register(web, "b", session, "blue");
             register(web, "c", session, "green");
@@ -140,7 +139,7 @@ final class ServiceStreamContractTest extends ContractTest {
     void endsWithAProblemOnceReadingIsNotAllowed() {
         String web = unique("web");
         register(web, "a", open(), "blue");
-        try (EventReader stream = cell.stream(1, service(web), STREAM)) {
+        try (EventReader stream = calls.stream(1, service(web), STREAM)) {
             assertEquals(List.of("a"), ids(stream.next()));
             setAcls("services/" + web, new JsonObject().put("read", acl("somebody else")));
             EventReader.Sent end = stream.next();

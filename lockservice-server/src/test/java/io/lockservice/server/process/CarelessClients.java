@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.process.RetryingClient.Answer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -62,7 +63,7 @@ final class CarelessClients {
     CarelessClients(CellProcesses cell, int replica) {
         this.cell = cell;
         this.replica = replica;
-        this.clients = ThreadLocal.withInitial(() -> new RetryingClient(cell, replica, () -> {}));
+        this.clients = ThreadLocal.withInitial(() -> new RetryingClient(cell, replica, () -> {}).patient());
     }
 
     /** The events of these writes would take 89 MB, more than the whole state may. */
@@ -238,10 +239,9 @@ final class CarelessClients {
     }
 
     private void awaitRoom() throws Exception {
-        long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
-        while (ask("PUT", "/v1/files/ls/test/probe", null, ZEROS).status() == FULL) {
-            assertTrue(System.nanoTime() - endNanos < 0, "the cell stays full");
-        }
+        Waiting.until(
+                "the cell has room",
+                () -> ask("PUT", "/v1/files/ls/test/probe", null, ZEROS).status() != FULL);
     }
 
     private interface Step {

@@ -3,6 +3,7 @@ package io.lockservice.server.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -53,7 +54,6 @@ final class EventFollower implements AutoCloseable {
 
     private synchronized void fail(Throwable broken) {
         failure = broken;
-        notifyAll();
     }
 
     /** Reads one stream until it ends; returns the id of the last event. */
@@ -95,7 +95,6 @@ final class EventFollower implements AutoCloseable {
             throw new AssertionError("an event with another id: " + id + " " + event);
         }
         events.add(event);
-        notifyAll();
     }
 
     /** The number of streams that have ended. */
@@ -104,23 +103,22 @@ final class EventFollower implements AutoCloseable {
     }
 
     /** Waits for the events up to {@code revision}, and returns them. */
-    synchronized List<JsonNode> awaitThrough(long revision) throws InterruptedException {
-        long endNanos = System.nanoTime() + 60_000_000_000L;
-        while (failure == null
-                && (events.isEmpty()
-                        || events.get(events.size() - 1).get("revision").asLong() < revision)) {
-            if (System.nanoTime() - endNanos > 0) {
-                throw new AssertionError("revision " + revision + " does not come; the last is "
-                        + (events.isEmpty() ? "none" : events.get(events.size() - 1)));
-            }
-            wait(100);
+    List<JsonNode> awaitThrough(long revision) {
+        Waiting.until("revision " + revision + " comes", this::lastRevision, last -> last >= revision);
+        synchronized (this) {
+            return events.stream()
+                    .filter(each -> each.get("revision").asLong() <= revision)
+                    .toList();
         }
+    }
+
+    private synchronized long lastRevision() {
         if (failure != null) {
             throw new AssertionError(failure);
         }
-        return events.stream()
-                .filter(each -> each.get("revision").asLong() <= revision)
-                .toList();
+        return events.isEmpty()
+                ? -1
+                : events.get(events.size() - 1).get("revision").asLong();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.lockservice.cell.CommandFailed;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
 import io.lockservice.process.Release;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.backup.OfflineBackup;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.server.config.Invocation;
@@ -181,12 +182,14 @@ final class FailedCommandTest {
     private static void sendUntilAReplicaStops(
             CellProcesses cell, RetryingClient client, String path, @Nullable String session, byte[] body)
             throws InterruptedException {
-        long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
-        while (stopped(cell).isEmpty()) {
+        Waiting.until("a replica stops", () -> {
+            if (!stopped(cell).isEmpty()) {
+                return true;
+            }
             RetryingClient.Answer answer = client.tryOnce("PUT", path, session, body, "poison");
             assertNull(answer == null ? null : answer.text());
-            assertTrue(System.nanoTime() - endNanos < 0, "no replica stops");
-        }
+            return false;
+        });
     }
 
     private static List<Integer> stopped(CellProcesses cell) {

@@ -3,8 +3,8 @@ package io.lockservice.server.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.metrics.Exposed;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -55,10 +56,8 @@ final class FaultToleranceTest {
             int leader = cell.awaitLeader(0);
             int killed = leader % CellProcesses.REPLICAS + 1;
             int other = killed % CellProcesses.REPLICAS + 1;
-            Backoff backoff = new Backoff();
-            while (mayStop(cell, killed).join().statusCode() != 200) {
-                backoff.pause();
-            }
+            Waiting.until(
+                    "a follower may stop", () -> mayStop(cell, killed).join().statusCode() == 200);
 
             cell.kill(killed);
             // These arrive together, and so share reads.
@@ -92,22 +91,10 @@ final class FaultToleranceTest {
 
     /** Waits until the metrics of a replica match. */
     private Exposed awaitPage(CellProcesses cell, Predicate<Exposed> wanted) throws InterruptedException {
-        long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
-        String last = "";
-        Backoff backoff = new Backoff();
-        for (int turn = 0; System.nanoTime() - endNanos < 0; turn++) {
-            try {
-                Exposed page = scrape(cell, 1 + turn % CellProcesses.REPLICAS);
-                if (wanted.test(page)) {
-                    return page;
-                }
-                last = page.text();
-            } catch (IOException killed) {
-                last = String.valueOf(killed);
-            }
-            backoff.pause();
-        }
-        throw new AssertionError("no page is as wanted after " + CellProcesses.WITHIN + "; last seen: " + last);
+        AtomicInteger turn = new AtomicInteger();
+        return Waiting.await("a page is as wanted")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> scrape(cell, 1 + turn.getAndIncrement() % CellProcesses.REPLICAS), wanted);
     }
 
     private Exposed scrape(CellProcesses cell, int id) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -89,11 +89,7 @@ final class FullDiskTest {
 
     private static void awaitReserve(Path directory, int id) {
         Path reserve = directory.resolve("data-" + id).resolve("journal").resolve("reserve");
-        long endNanos = System.nanoTime() + 30_000_000_000L;
-        while (!Files.exists(reserve)) {
-            assertTrue(System.nanoTime() - endNanos < 0, reserve + " is made");
-            LockSupport.parkNanos(20_000_000);
-        }
+        Waiting.until(reserve + " is made", () -> Files.exists(reserve));
     }
 
     /** Uses up the remaining disk space. */
@@ -116,24 +112,18 @@ final class FullDiskTest {
 
     private void awaitPage(CellProcesses cell, int replica, String path, String pattern) throws Exception {
         HttpRequest get = HttpRequest.newBuilder(cell.uri(replica, path)).build();
-        long endNanos = System.nanoTime() + 30_000_000_000L;
-        while (!Pattern.compile(pattern)
-                .matcher(http.send(get, HttpResponse.BodyHandlers.ofString()).body())
-                .find()) {
-            assertTrue(System.nanoTime() - endNanos < 0, path + " lacks " + pattern);
-            LockSupport.parkNanos(50_000_000);
-        }
+        Waiting.until(
+                path + " has " + pattern,
+                () -> http.send(get, HttpResponse.BodyHandlers.ofString()).body(),
+                Pattern.compile(pattern).asPredicate());
     }
 
     private void await(CellProcesses cell, int replica, String method, String path, String body, int wanted)
             throws Exception {
-        long endNanos = System.nanoTime() + 30_000_000_000L;
-        int last = ask(cell, replica, method, path, null, body);
-        while (last != wanted) {
-            assertTrue(System.nanoTime() - endNanos < 0, method + " " + path + " is answered " + last);
-            LockSupport.parkNanos(50_000_000);
-            last = ask(cell, replica, method, path, null, body);
-        }
+        Waiting.until(
+                method + " " + path + " gets " + wanted,
+                () -> ask(cell, replica, method, path, null, body),
+                status -> status == wanted);
     }
 
     private int ask(CellProcesses cell, int replica, String method, String path, @Nullable String session, String body)

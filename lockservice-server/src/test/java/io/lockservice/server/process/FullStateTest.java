@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.metrics.Exposed;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -102,22 +102,21 @@ final class FullStateTest {
             send(cell, id, "PUT", "/v1/files/ls/test/mark0", "");
             send(cell, id, "PUT", "/v1/files/ls/test/mark1", "");
         }
-        Backoff backoff = new Backoff();
-        for (int next = first; ; ) {
-            HttpResponse<String> reply = write(cell, id, "/ls/test/d" + next + "/", content);
-            if (reply.statusCode() != 507) {
-                assertEquals(2, reply.statusCode() / 100, reply::body);
-                next++;
-            } else if (next > first) {
-                Exposed seen = metrics(cell, id);
-                assertTrue(seen.value("lockservice_state_heap_bytes")
-                        > 0.95 * seen.value("lockservice_state_heap_limit_bytes"));
-                return next;
-            } else {
-                // The leader still believes a follower's report of a full heap.
-                backoff.pause();
-            }
+        // The leader may still believe a follower's report of a full heap.
+        HttpResponse<String> reply = Waiting.until(
+                "the cell has room",
+                () -> write(cell, id, "/ls/test/d" + first + "/", content),
+                each -> each.statusCode() != 507);
+        int next = first;
+        while (reply.statusCode() != 507) {
+            assertEquals(2, reply.statusCode() / 100, reply.body());
+            next++;
+            reply = write(cell, id, "/ls/test/d" + next + "/", content);
         }
+        Exposed seen = metrics(cell, id);
+        assertTrue(
+                seen.value("lockservice_state_heap_bytes") > 0.95 * seen.value("lockservice_state_heap_limit_bytes"));
+        return next;
     }
 
     private HttpResponse<String> write(CellProcesses cell, int id, String directory, String content) throws Exception {

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -99,14 +99,12 @@ final class MembershipTest {
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .timeout(CellProcesses.WITHIN)
                 .build();
-        HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
         // The last change is complete a moment after it is visible, once a majority knows of it.
         // While the second of two voters is still slow from its start, the cell may have no leader.
-        Backoff backoff = new Backoff();
-        while (answer.body().contains("change-in-progress") || answer.statusCode() == 503) {
-            backoff.pause();
-            answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-        }
+        HttpResponse<String> answer = Waiting.until(
+                "the leader decides",
+                () -> http.send(request, HttpResponse.BodyHandlers.ofString()),
+                each -> !each.body().contains("change-in-progress") && each.statusCode() != 503);
         assertEquals(202, answer.statusCode(), answer.body());
         return answer.statusCode();
     }

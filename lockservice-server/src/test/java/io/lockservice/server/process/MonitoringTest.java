@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -22,8 +23,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -139,21 +140,14 @@ final class MonitoringTest {
 
     /** Asks Prometheus until it gives the wanted answer. */
     private void await(String what, Predicate<JsonNode> wanted) throws Exception {
-        String last = "";
-        for (long endNanos = System.nanoTime() + WITHIN.toNanos(); System.nanoTime() - endNanos < 0; ) {
-            try {
-                JsonNode data = get(what);
-                if (wanted.test(data)) {
-                    return;
-                }
-                last = data.toString();
-            } catch (IOException startsStill) {
-                last = startsStill.toString();
-            }
-            LockSupport.parkNanos(100_000_000);
+        try {
+            Waiting.await(what)
+                    .atMost(WITHIN)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> get(what), wanted);
+        } catch (ConditionTimeoutException late) {
+            throw new AssertionError(Files.readString(directory.resolve("prometheus.log")), late);
         }
-        throw new AssertionError(
-                what + " gives " + last + "\n" + Files.readString(directory.resolve("prometheus.log")));
     }
 
     private JsonNode get(String what) throws IOException, InterruptedException {

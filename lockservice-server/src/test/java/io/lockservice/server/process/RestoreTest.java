@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.Main;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RestoreTest {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final long POLL_NANOS = 20_000_000;
 
     @TempDir
     private Path directory;
@@ -163,19 +163,18 @@ final class RestoreTest {
     /** Starts the replica on a data directory, and waits until it serves. */
     private Process start(String data) throws Exception {
         Process process = run("", "", "", data);
-        long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
-        while (System.nanoTime() - endNanos < 0) {
-            assertTrue(process.isAlive(), () -> log(data));
-            try {
-                if (send("GET", "/v1/cell", "").statusCode() == 200) {
-                    return process;
-                }
-            } catch (IOException notYet) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
+        try {
+            Waiting.await("the replica serves")
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> {
+                        assertTrue(process.isAlive(), () -> log(data));
+                        return send("GET", "/v1/cell", "").statusCode() == 200;
+                    });
+            return process;
+        } catch (ConditionTimeoutException late) {
+            stop(process);
+            throw new AssertionError(log(data), late);
         }
-        stop(process);
-        throw new AssertionError("the replica does not serve: " + log(data));
     }
 
     private static void stop(Process process) throws InterruptedException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,7 +14,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,8 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestoredCellTest {
     /** Enough writes that a replica learns that most of them were chosen while it runs. */
     private static final int WRITES = 20;
-
-    private static final long POLL_NANOS = 20_000_000;
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -90,17 +88,14 @@ final class RestoredCellTest {
     }
 
     private String awaitHealth(CellProcesses cell, int id) throws Exception {
-        long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
-        while (System.nanoTime() - endNanos < 0) {
-            try {
-                HttpRequest request =
-                        HttpRequest.newBuilder(cell.uri(id, "/health/ready")).build();
-                return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-            } catch (IOException notYet) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-        }
-        throw new AssertionError("replica " + id + " does not answer");
+        HttpRequest request =
+                HttpRequest.newBuilder(cell.uri(id, "/health/ready")).build();
+        return Waiting.await("replica " + id + " answers")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> http.send(request, HttpResponse.BodyHandlers.ofString())
+                                .body(),
+                        any -> true);
     }
 
     /** The backup comes from a replica that has restarted with a checkpoint and later records in its journal. */

@@ -3,12 +3,14 @@ package io.lockservice.server.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetryingClient {
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Long enough for two starts of all replicas on a busy machine. */
-    private static final Duration GIVE_UP = Duration.ofMinutes(2);
 
     /** A closed port refuses at once. Clients that did not pause would take the processor from the replicas that are starting. */
     private static final long PAUSE_NANOS = 50_000_000;
@@ -31,6 +31,7 @@ public final class RetryingClient {
     private final Runnable onSuccess;
     private int replica;
     private boolean stays;
+    private long attemptMs = 1_000;
     private @Nullable String token;
 
     /** An answer. */
@@ -75,6 +76,12 @@ public final class RetryingClient {
         return this;
     }
 
+    /** Gives each attempt much time from now on. On a slow machine, a large request would fail in every short attempt. */
+    RetryingClient patient() {
+        attemptMs = 30_000;
+        return this;
+    }
+
     /** Asks until there is an answer other than 503. */
     public Answer ask(String method, String path, @Nullable String session, byte[] body) throws Exception {
         return ask(method, path, session, body, UUID.randomUUID().toString());
@@ -82,14 +89,12 @@ public final class RetryingClient {
 
     /** Asks until there is an answer, with this idempotency key. */
     public Answer ask(String method, String path, @Nullable String session, byte[] body, String key) throws Exception {
-        long endNanos = System.nanoTime() + GIVE_UP.toNanos();
-        while (System.nanoTime() - endNanos < 0) {
-            Answer answer = tryOnce(method, path, session, body, method.equals("GET") ? null : key);
-            if (answer != null) {
-                return answer;
-            }
-        }
-        throw new AssertionError(method + " " + path + " had no answer for " + GIVE_UP);
+        String sentKey = method.equals("GET") ? null : key;
+        return Waiting.until(
+                        method + " " + path + " is answered",
+                        () -> Optional.ofNullable(tryOnce(method, path, session, body, sentKey)),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     /**
@@ -100,8 +105,8 @@ public final class RetryingClient {
             String method, String path, @Nullable String session, byte[] body, @Nullable String key)
             throws InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(cell.uri(replica, path))
-                .timeout(Duration.ofSeconds(4))
-                .header("Lockservice-Timeout-Ms", "1000")
+                .timeout(Duration.ofMillis(attemptMs + 3_000))
+                .header("Lockservice-Timeout-Ms", Long.toString(attemptMs))
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         if (key != null) {
             request.header("Idempotency-Key", key);

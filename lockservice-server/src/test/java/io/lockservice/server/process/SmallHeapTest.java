@@ -12,20 +12,20 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes as much as a replica takes, with the least heap that the manual allows. */
 @Tag("slow")
+@Timeout(value = 1, unit = TimeUnit.HOURS) // The work is counted, and each request has its own limit.
 final class SmallHeapTest {
     private static final String LEAST_HEAP = "-Xmx256m";
-    private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final byte[] CONTENT = new byte[250_000];
     private static final Pattern FETCHED = Pattern.compile("(?m)^lockservice_checkpoint_fetched_total\\S* [1-9]");
 
@@ -45,7 +45,7 @@ final class SmallHeapTest {
         }
         try (CellProcesses cell = new CellProcesses(directory, "-Xmx24m")) {
             cell.startAlone(1);
-            assertTrue(cell.process(1).waitFor(WITHIN.toSeconds(), TimeUnit.SECONDS));
+            cell.awaitExit(1);
             assertTrue(cell.log(1).contains("cannot start: the heap of"), cell.log(1));
         }
     }
@@ -57,18 +57,18 @@ final class SmallHeapTest {
                 new CellProcesses(directory, LEAST_HEAP, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError")) {
             cell.members(1);
             cell.configure("files: {maxContentBytes: 2000000}\nhttp: {maxBodyBytes: 4000000}");
-            // The last release founds the cell, so that the cell may go back to it with the checkpoint.
-            cell.useRelease(Release.newest());
+            // An older release founds the cell, so that the cell may go back to it with the checkpoint.
+            cell.useRelease(Release.of(8));
             cell.start(1);
             cell.awaitLeader(0);
             // Without a checkpoint, the next start may find no slot chosen, and take the cell for a new one.
-            RetryingClient founder = new RetryingClient(cell, 1, () -> {});
+            RetryingClient founder = new RetryingClient(cell, 1, () -> {}).patient();
             founder.ask("GET", "/v1/cell/checkpoint", null, new byte[0]);
             cell.kill(1);
             cell.useCurrent();
             cell.start(1);
             cell.awaitAnswer(1);
-            RetryingClient client = new RetryingClient(cell, 1, () -> {});
+            RetryingClient client = new RetryingClient(cell, 1, () -> {}).patient();
             assertEquals(507, writeUntilRefused(client, new byte[2_000_000]), cell.log(1));
             HttpRequest backup =
                     HttpRequest.newBuilder(cell.uri(1, "/v1/cell/checkpoint")).build();
@@ -79,7 +79,7 @@ final class SmallHeapTest {
                             .statusCode());
             assertLives(cell, 1);
             restartAndRead(cell, client);
-            cell.useRelease(Release.newest());
+            cell.useRelease(Release.of(8));
             restartAndRead(cell, client);
         }
     }
@@ -160,6 +160,7 @@ final class SmallHeapTest {
         cell.awaitAllCaughtUp();
         assertLives(cell, id);
         String metrics = new RetryingClient(cell, id, () -> {})
+                .patient()
                 .ask("GET", "/metrics", null, new byte[0])
                 .text();
         assertTrue(FETCHED.matcher(metrics).find(), "no checkpoint was fetched: " + cell.log(id));
@@ -172,7 +173,7 @@ final class SmallHeapTest {
     private static RetryingClient startAlone(CellProcesses cell) throws Exception {
         cell.startAlone(1);
         cell.awaitAnswer(1);
-        return new RetryingClient(cell, 1, () -> {});
+        return new RetryingClient(cell, 1, () -> {}).patient();
     }
 
     /** Creates files, and returns the status of the first refusal. */

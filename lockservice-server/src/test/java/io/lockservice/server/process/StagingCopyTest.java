@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
+import io.lockservice.process.Waiting;
 import io.lockservice.replica.CellId;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.Main;
@@ -106,10 +106,7 @@ final class StagingCopyTest {
     }
 
     private static void awaitReply(String url, String text) throws Exception {
-        Backoff backoff = new Backoff();
-        while (!curl(url).contains(text)) {
-            backoff.pause();
-        }
+        Waiting.until(url + " says " + text, () -> curl(url), reply -> reply.contains(text));
     }
 
     private static String curl(String... arguments) throws Exception {

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.config.ExitStatus;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +26,7 @@ final class StartTest {
         try (CellProcesses cell = new CellProcesses(directory, "-Duser.timezone=Asia/Tokyo")) {
             // Operators start one replica after the other, so the first one cannot reach the others yet.
             cell.start(1);
-            while (!cell.log(1).contains("answers at")) {
-                assertTrue(cell.process(1).isAlive(), cell.log(1));
-                LockSupport.parkNanos(20_000_000);
-            }
+            awaitLog(cell, "answers at");
             cell.start(2);
             cell.start(3);
             cell.awaitAllCaughtUp();
@@ -59,10 +56,7 @@ final class StartTest {
             cell.startAlone(1);
             cell.awaitAnswer(1);
             cell.signal(1, "HUP");
-            while (!cell.log(1).contains("read its certificates, tokens and keys again")) {
-                assertTrue(cell.process(1).isAlive(), cell.log(1));
-                LockSupport.parkNanos(20_000_000);
-            }
+            awaitLog(cell, "read its certificates, tokens and keys again");
             cell.awaitAnswer(1);
         }
     }
@@ -90,5 +84,12 @@ final class StartTest {
                     201,
                     client.ask("PUT", "/v1/files/ls/test/a", null, new byte[1]).status());
         }
+    }
+
+    private static void awaitLog(CellProcesses cell, String text) {
+        Waiting.until("the log has " + text, () -> {
+            assertTrue(cell.process(1).isAlive(), cell.log(1));
+            return cell.log(1).contains(text);
+        });
     }
 }

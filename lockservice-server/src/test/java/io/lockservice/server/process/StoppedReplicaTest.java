@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,15 +42,7 @@ final class StoppedReplicaTest {
 
     @AfterEach
     void close() {
-        await(vertx.close());
-    }
-
-    private static <T> T await(Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
-        } catch (Exception failed) {
-            throw new AssertionError(failed);
-        }
+        Waiting.result(vertx.close());
     }
 
     /** The addresses in the answer; empty if there are none or the replica refuses to answer. */
@@ -59,13 +51,7 @@ final class StoppedReplicaTest {
     }
 
     private static void until(DnsClient client, String expected) {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        List<String> last = List.of();
-        while (!last.equals(List.of(expected))) {
-            assertTrue(System.nanoTime() - endNanos < 0, last + " instead of " + expected);
-            LockSupport.parkNanos(POLL_NANOS);
-            last = await(ask(client));
-        }
+        Waiting.until("the address is " + expected, () -> Waiting.result(ask(client)), List.of(expected)::equals);
     }
 
     private static void register(RetryingClient client, String session, String address) throws Exception {
@@ -105,17 +91,14 @@ final class StoppedReplicaTest {
                 LockSupport.parkNanos(POLL_NANOS);
             }
             cell.signal(follower, "CONT");
-            List<String> last = List.of();
-            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-            while (!last.equals(List.of(AFTER))) {
-                assertTrue(System.nanoTime() - endNanos < 0, "it does not answer again");
-                last = await(ask(asked));
-                assertTrue(!last.contains(BEFORE), "it told what was so before it was stopped");
-            }
+            List<String> first = Waiting.await("it answers again")
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> Waiting.result(ask(asked)), addresses -> !addresses.isEmpty());
+            assertEquals(List.of(AFTER), first, "it told what was so before it was stopped");
             for (Future<List<String>> each : meanwhile) {
-                assertTrue(!await(each).contains(BEFORE), "it told what was so before it was stopped");
+                assertTrue(!Waiting.result(each).contains(BEFORE), "it told what was so before it was stopped");
             }
-            assertEquals(List.of(AFTER), await(ask(asked)));
+            assertEquals(List.of(AFTER), Waiting.result(ask(asked)));
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.sockets.ClientSockets;
@@ -241,14 +242,9 @@ class HttpsPortTest {
         for (Socket each : silent) {
             each.close();
         }
-        String reply = "";
-        while (reply.isEmpty()) {
-            try {
-                reply = ask(client(null, "TLSv1.3"));
-            } catch (IOException notYetClosed) {
-                Thread.onSpinWait();
-            }
-        }
+        String reply = Waiting.await("the port has room")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> ask(client(null, "TLSv1.3")), text -> !text.isEmpty());
         assertEquals("you are null", reply);
     }
 

@@ -19,6 +19,7 @@ import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.process.Needs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.driver.CheckpointStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -165,11 +166,7 @@ class CheckpointWriterTest {
             CompletableFuture<Chunk> read = new CompletableFuture<>();
             writer.read(stored.name(), 0, 10, read::complete);
             assertEquals(10, read.get(30, TimeUnit.SECONDS).bytes().length);
-            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            while (isOpen(opened, stored.file())) {
-                assertTrue(System.nanoTime() - endNanos < 0, "still open");
-                Thread.onSpinWait();
-            }
+            Waiting.until("the file is closed", () -> !isOpen(opened, stored.file()));
         }
     }
 

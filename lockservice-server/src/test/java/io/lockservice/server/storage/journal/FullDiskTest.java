@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogRecord;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** On a full disk, the journal first uses its reserve and then waits for space. */
@@ -159,12 +159,8 @@ class FullDiskTest {
 
     /** The journal gives no signal when it starts to wait, so this polls. */
     private static void awaitWaiting(SegmentedJournal journal, CompletableFuture<Void> writing) {
-        long endNanos = System.nanoTime() + 30_000_000_000L;
-        while (!journal.isWaitingForSpace()) {
-            assertFalse(writing.isDone(), "it does not wait");
-            assertTrue(System.nanoTime() - endNanos < 0, "it waits within 30 s");
-            LockSupport.parkNanos(1_000_000);
-        }
+        Waiting.until("the journal waits for space", () -> journal.isWaitingForSpace() || writing.isDone());
+        assertFalse(writing.isDone(), "it does not wait");
     }
 
     private List<LogRecord> replayed() {

@@ -1,5 +1,6 @@
 package io.lockservice.programs;
 
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,13 +103,13 @@ final class ClickHouse implements Program {
     @Override
     public void administer(String name) {
         int any = servers.running().iterator().next();
-        Waiting.untilPasses(
-                "ClickHouse takes the mutation",
-                () -> query(any, "ALTER TABLE numbers UPDATE step = '" + name + "' WHERE n <= 10"));
+        Waiting.await("ClickHouse takes the mutation")
+                .ignoreExceptions()
+                .untilAsserted(() -> query(any, "ALTER TABLE numbers UPDATE step = '" + name + "' WHERE n <= 10"));
         for (int node : servers.running()) {
-            Waiting.until(
-                    "server " + node + " has the changed rows",
-                    () -> holds(node, "SELECT count() > 0 FROM numbers WHERE step = '" + name + "'"));
+            Waiting.await("server " + node + " has the changed rows")
+                    .ignoreExceptions()
+                    .until(() -> holds(node, "SELECT count() > 0 FROM numbers WHERE step = '" + name + "'"));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
+import io.lockservice.process.Waiting;
 import io.lockservice.programs.Ensemble.Security;
 import io.lockservice.server.FreePorts;
 import java.nio.file.Files;
@@ -63,7 +64,7 @@ final class DubboTest {
     }
 
     private static void awaitCall(RunningProgram consumer, List<Integer> providers, String answer) {
-        Waiting.untilPasses("the consumer knows " + providers, () -> {
+        Waiting.await("the consumer knows " + providers).ignoreExceptions().untilAsserted(() -> {
             consumer.type("you");
             assertEquals(providers + ": " + answer, consumer.await("^knows (.*)"));
         });

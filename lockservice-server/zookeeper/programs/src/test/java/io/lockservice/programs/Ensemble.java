@@ -18,7 +18,7 @@ interface Ensemble extends AutoCloseable {
     static Ensemble underTest(Path directory, Security security) throws IOException {
         return "zookeeper".equals(System.getProperty("ensemble"))
                 ? new RealZooKeeper(directory, "stand-in", security)
-                : new Cell(directory, security);
+                : new CellEnsemble(directory, security);
     }
 
     /** Starts the servers, and waits until they serve. */

@@ -1,6 +1,7 @@
 package io.lockservice.programs;
 
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,10 +127,12 @@ final class Kafka implements Program {
     /** Creates a topic. The controller hears of it by a watch, and chooses the leaders of its partitions. */
     @Override
     public void administer(String name) {
-        Waiting.until("the partitions of the topic " + name + " have leaders", () -> {
-            create(name, brokers.running().size());
-            return partitions(name).stream().allMatch(each -> each.leader() != null);
-        });
+        Waiting.await("the partitions of the topic " + name + " have leaders")
+                .ignoreExceptions()
+                .until(() -> {
+                    create(name, brokers.running().size());
+                    return partitions(name).stream().allMatch(each -> each.leader() != null);
+                });
     }
 
     /** The node only names the leaders of the partitions, which have the numbers. */

@@ -2,6 +2,7 @@ package io.lockservice.programs;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -141,11 +142,13 @@ final class Patroni implements Program {
     public void administer(String name) {
         String change = "{\"postgresql\": {\"parameters\": {\"test.step\": \"" + name + "\"}}}";
         int any = patronis.running().iterator().next();
-        Waiting.untilPasses("Patroni takes the setting", () -> rest.send(any, "PATCH", "/config", change));
+        Waiting.await("Patroni takes the setting")
+                .ignoreExceptions()
+                .untilAsserted(() -> rest.send(any, "PATCH", "/config", change));
         for (int node : patronis.running()) {
-            Waiting.until(
-                    "server " + node + " has the setting",
-                    () -> column(node, "SHOW test.step").equals(List.of(name)));
+            Waiting.await("server " + node + " has the setting")
+                    .ignoreExceptions()
+                    .until(() -> column(node, "SHOW test.step").equals(List.of(name)));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.lockservice.programs;
 
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ final class Processes implements AutoCloseable {
     void stop(int id) {
         Process process = Objects.requireNonNull(running.get(id));
         process.destroy();
-        Waiting.until(name + " " + id + " stops", () -> !process.isAlive());
+        Waiting.await(name + " " + id + " stops").ignoreExceptions().until(() -> !process.isAlive());
         running.remove(id);
     }
 

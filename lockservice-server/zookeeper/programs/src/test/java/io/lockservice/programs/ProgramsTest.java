@@ -2,6 +2,7 @@ package io.lockservice.programs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.programs.Ensemble.Security;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ final class ProgramsTest {
 
     @Test
     void kafka() throws Exception {
-        try (Cell cell = new Cell(directory, Security.NONE);
+        try (CellEnsemble cell = new CellEnsemble(directory, Security.NONE);
                 Program program = new Kafka(directory, cell.connectString())) {
             survivesFaults(cell, program);
         }
@@ -31,7 +32,7 @@ final class ProgramsTest {
 
     @Test
     void patroni() throws Exception {
-        try (Cell cell = new Cell(directory, Security.NONE);
+        try (CellEnsemble cell = new CellEnsemble(directory, Security.NONE);
                 Program program = new Patroni(directory, cell.connectString())) {
             survivesFaults(cell, program);
         }
@@ -39,20 +40,20 @@ final class ProgramsTest {
 
     @Test
     void clickHouse() throws Exception {
-        try (Cell cell = new Cell(directory, Security.NONE);
+        try (CellEnsemble cell = new CellEnsemble(directory, Security.NONE);
                 Program program = new ClickHouse(directory, cell.zooKeeperPorts())) {
             survivesFaults(cell, program);
         }
     }
 
-    private void survivesFaults(Cell cell, Program program) throws Exception {
+    private void survivesFaults(CellEnsemble cell, Program program) throws Exception {
         tell(program.getClass().getSimpleName() + " starts; the logs are in " + directory);
         cell.start();
         for (int node : Program.NODES) {
             program.start(node);
         }
-        Waiting.untilPasses("the place for the numbers is created", program::prepare);
-        Waiting.until("the nodes are in sync", program::isInSync);
+        Waiting.await("the place for the numbers is created").ignoreExceptions().untilAsserted(program::prepare);
+        Waiting.await("the nodes are in sync").ignoreExceptions().until(program::isInSync);
 
         Writer writer = new Writer(program);
         try (writer) {
@@ -62,20 +63,20 @@ final class ProgramsTest {
             cell.thaw(frozen);
             program.start(killed);
             tell("replica " + frozen + " is thawed, and node " + killed + " starts again");
-            Waiting.until("the nodes are in sync again", program::isInSync);
+            Waiting.await("the nodes are in sync again").ignoreExceptions().until(program::isInSync);
             writer.awaitWriteAfter(Duration.ZERO);
         }
 
         for (int node : Program.NODES) {
-            Waiting.untilPasses(
-                    "node " + node + " has all numbers",
-                    () -> assertEachOnce(writer.acknowledged(), program.read(node)));
+            Waiting.await("node " + node + " has all numbers")
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertEachOnce(writer.acknowledged(), program.read(node)));
         }
         tell("both nodes have all " + writer.summary());
     }
 
     /** Kills the cell's leader, brings it back, and freezes a replica. Returns that replica, which is still frozen. */
-    private static int failCell(Cell cell, Program program, Writer writer) throws Exception {
+    private static int failCell(CellEnsemble cell, Program program, Writer writer) throws Exception {
         Map<String, Long> sessions = cell.owners(program.lastingZnodes());
 
         // A fault of a replica to which no node is connected would show little.
@@ -100,13 +101,15 @@ final class ProgramsTest {
 
     /** Kills the node that leads, and waits until the other one does its work. Returns the killed node. */
     private static int failOver(Program program, Writer writer) throws Exception {
-        Waiting.until("the nodes are in sync before one fails", program::isInSync);
-        Waiting.until("exactly one node leads", () -> program.leads(1) != program.leads(2));
+        Waiting.await("the nodes are in sync before one fails")
+                .ignoreExceptions()
+                .until(program::isInSync);
+        Waiting.await("exactly one node leads").ignoreExceptions().until(() -> program.leads(1) != program.leads(2));
         int leader = program.leads(1) ? 1 : 2;
         int other = leader == 1 ? 2 : 1;
         program.kill(leader);
         tell("node " + leader + ", which leads, is killed");
-        Waiting.until("node " + other + " takes over", () -> program.leads(other));
+        Waiting.await("node " + other + " takes over").ignoreExceptions().until(() -> program.leads(other));
         tell("node " + other + " leads");
         writer.awaitWriteAfter(Duration.ZERO);
         program.administer("after_failover");

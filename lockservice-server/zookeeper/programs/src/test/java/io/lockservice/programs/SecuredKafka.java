@@ -1,5 +1,6 @@
 package io.lockservice.programs;
 
+import io.lockservice.process.Waiting;
 import io.lockservice.programs.Ensemble.Security;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,9 +80,9 @@ final class SecuredKafka implements AutoCloseable {
                     zookeeper.ssl.truststore.location=%s
                     """.formatted(credentials.keyStore("kafka"), credentials.authority()));
         }
-        Waiting.until(
-                "the broker is the controller",
-                () -> admin.describeCluster().controller().get().id() == 1);
+        Waiting.await("the broker is the controller")
+                .ignoreExceptions()
+                .until(() -> admin.describeCluster().controller().get().id() == 1);
     }
 
     /** The file of the broker's last start. */
@@ -107,12 +108,12 @@ final class SecuredKafka implements AutoCloseable {
 
     void createTopic(String topic) throws ExecutionException, InterruptedException {
         admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
-        Waiting.until("the topic " + topic + " exists", () -> topics().containsKey(topic));
+        Waiting.await("the topic " + topic + " exists").ignoreExceptions().until(() -> topics().containsKey(topic));
     }
 
     void deleteTopic(String topic) throws ExecutionException, InterruptedException {
         admin.deleteTopics(List.of(topic)).all().get();
-        Waiting.until("the topic " + topic + " is gone", () -> !topics().containsKey(topic));
+        Waiting.await("the topic " + topic + " is gone").ignoreExceptions().until(() -> !topics().containsKey(topic));
     }
 
     Set<String> users() throws ExecutionException, InterruptedException {
@@ -125,7 +126,7 @@ final class SecuredKafka implements AutoCloseable {
         admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(user.name, hashing, user.password)))
                 .all()
                 .get();
-        Waiting.until(user + " can log in", () -> admits(user));
+        Waiting.await(user + " can log in").ignoreExceptions().until(() -> admits(user));
     }
 
     void deleteUser(User user) throws ExecutionException, InterruptedException {
@@ -133,7 +134,7 @@ final class SecuredKafka implements AutoCloseable {
                         List.of(new UserScramCredentialDeletion(user.name, ScramMechanism.SCRAM_SHA_256)))
                 .all()
                 .get();
-        Waiting.until(user + " cannot log in", () -> !admits(user));
+        Waiting.await(user + " cannot log in").ignoreExceptions().until(() -> !admits(user));
     }
 
     boolean admits(User user) {

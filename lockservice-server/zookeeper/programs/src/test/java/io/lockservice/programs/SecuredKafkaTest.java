@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.lockservice.programs.Ensemble.Security;
 import io.lockservice.programs.SecuredKafka.User;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ final class SecuredKafkaTest {
     @Test
     void movesFromZooKeeperToACellAndBack() throws Exception {
         try (Ensemble zooKeeper = new RealZooKeeper(directory, "zookeeper", security);
-                Ensemble cell = new Cell(directory, security);
+                Ensemble cell = new CellEnsemble(directory, security);
                 SecuredKafka kafka = new SecuredKafka(directory, security, chroot)) {
             zooKeeper.start();
             cell.start();
@@ -136,7 +137,9 @@ final class SecuredKafkaTest {
 
         assertEquals(clusterId, kafka.clusterId());
         // The broker hears of its controller before it hears of its topics.
-        Waiting.untilPasses("the broker has its topics", () -> assertEquals(topics, kafka.topics()));
+        Waiting.await("the broker has its topics")
+                .ignoreExceptions()
+                .untilAsserted(() -> assertEquals(topics, kafka.topics()));
         assertEquals(users, kafka.users());
         assertEquals(List.of(name), kafka.consume(ALICE, GROUP, TOPIC), "the messages after the group's offset");
         assertTrue(kafka.admits(after), "the new password");
@@ -182,7 +185,7 @@ final class SecuredKafkaTest {
     private void assertProtected(Ensemble ensemble) throws Exception {
         try (Znodes owner = login(ensemble, "kafka")) {
             // The broker may delete a znode while this client walks the tree.
-            Waiting.untilPasses("the znodes have Kafka's ACLs", () -> {
+            Waiting.await("the znodes have Kafka's ACLs").ignoreExceptions().untilAsserted(() -> {
                 Map<String, Set<String>> acls = owner.acls(chroot.isEmpty() ? "/" : chroot);
                 assertTrue(acls.containsKey(chroot + "/config/users/alice"), acls::toString);
                 acls.keySet().removeIf(path -> path.equals("/") || path.startsWith("/zookeeper"));

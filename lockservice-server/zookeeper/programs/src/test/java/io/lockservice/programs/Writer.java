@@ -1,5 +1,6 @@
 package io.lockservice.programs;
 
+import io.lockservice.process.Waiting;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +44,7 @@ final class Writer implements AutoCloseable {
     /** Waits until the program has acknowledged a write that began more than {@code delay} from now. */
     void awaitWriteAfter(Duration delay) {
         long fromNanos = System.nanoTime() + delay.toNanos();
-        Waiting.untilPasses("the program takes writes", () -> {
+        Waiting.await("the program takes writes").ignoreExceptions().untilAsserted(() -> {
             if (beganNanos - fromNanos <= 0) {
                 throw new AssertionError("the last write that failed: " + lastFailure);
             }
@@ -63,6 +64,6 @@ final class Writer implements AutoCloseable {
     public void close() {
         writing.cancel(false);
         thread.shutdown();
-        Waiting.until("the last write ends", thread::isTerminated);
+        Waiting.await("the last write ends").ignoreExceptions().until(thread::isTerminated);
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.programs;
 
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.URIParameter;
@@ -58,7 +59,7 @@ final class Znodes implements AutoCloseable {
 
     /** Waits until this server gives a client a session. */
     static void awaitService(String server) {
-        Waiting.untilPasses(server + " serves", () -> {
+        Waiting.await(server + " serves").ignoreExceptions().untilAsserted(() -> {
             try (Znodes znodes = withoutLogin(server)) {
                 znodes.client.exists("/", false);
             }

@@ -12,9 +12,8 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
 import io.lockservice.client.testkit.LockServiceCell;
-import io.lockservice.server.EmbeddedCell;
-import io.lockservice.server.FreePorts;
-import io.lockservice.server.config.ConfigFile;
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
@@ -66,6 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("zookeeper")
 class LoginsTest {
     private static final int TIMEOUT_MS = 120_000;
+    private static final String SMALL_JOURNAL = "journal: {segmentBytes: 16777216}\n";
     private static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
     private static final String JAAS =
             "Server { " + DIGEST_MODULE + " required user_kafka=\"secret\" user_admin=\"secret\"; };";
@@ -469,19 +469,10 @@ class LoginsTest {
 
     @Test
     void aCellThatRequiresSaslServesNobodyElse(@TempDir Path own) throws Exception {
-        List<Integer> ports = FreePorts.take(3);
-        Path config = Files.writeString(
-                own.resolve("cell.yaml"), """
-                cell: strict
-                replicas: [{id: 1, host: 127.0.0.1, bus: %d, http: %d, zookeeper: %d}]
-                journal: {segmentBytes: 16777216}
-                zookeeper: {jaasFile: '%s', requireSasl: true, plainPrincipal: programs}
-                """.formatted(ports.get(0), ports.get(1), ports.get(2), jaasFile));
-        EmbeddedCell cell =
-                LockServiceCell.await(EmbeddedCell.start(ConfigFile.read(config), own.resolve("data"), failure -> {}));
-        String address = "127.0.0.1:" + ports.get(2);
-        try {
-            SecuredServers.await(() -> SecuredServers.serves(address));
+        String settings = SMALL_JOURNAL + "zookeeper: {jaasFile: '" + jaasFile
+                + "', requireSasl: true, plainPrincipal: programs}";
+        try (LocalCell cell = new LocalCell(own, "strict", 1, settings, "zookeeper")) {
+            String address = start(cell);
             try (Wire writes = Wire.open(address, TIMEOUT_MS);
                     Wire pings = Wire.open(address, TIMEOUT_MS);
                     Wire guesses = Wire.open(address, TIMEOUT_MS);
@@ -500,28 +491,16 @@ class LoginsTest {
                 assertEquals(List.of("zookeeper"), kafka.client().getChildren("/", false));
                 assertEquals("\n", Wire.word(address, "cons"), "a word has no login");
             }
-        } finally {
-            LockServiceCell.await(cell.stop());
         }
     }
 
     @Test
     void aSessionSurvivesTheRestartThatGivesItsClientAPrincipal(@TempDir Path own) throws Exception {
-        List<Integer> ports = FreePorts.take(3);
-        String address = "127.0.0.1:" + ports.get(2);
-        ConnectResponse session = null;
-        for (String section : List.of("", "zookeeper: {plainPrincipal: legacy}")) {
-            Path config = Files.writeString(
-                    own.resolve("cell.yaml"), """
-                    cell: open
-                    replicas: [{id: 1, host: 127.0.0.1, bus: %d, http: %d, zookeeper: %d}]
-                    journal: {segmentBytes: 16777216}
-                    %s
-                    """.formatted(ports.get(0), ports.get(1), ports.get(2), section));
-            EmbeddedCell cell = LockServiceCell.await(
-                    EmbeddedCell.start(ConfigFile.read(config), own.resolve("data"), failure -> {}));
-            try {
-                SecuredServers.await(() -> SecuredServers.serves(address));
+        try (LocalCell cell = new LocalCell(own, "open", 1, "", "zookeeper")) {
+            ConnectResponse session = null;
+            for (String section : List.of("", "zookeeper: {plainPrincipal: legacy}")) {
+                cell.configure(SMALL_JOURNAL + section);
+                String address = start(cell);
                 try (Wire wire = session == null ? Wire.open(address, TIMEOUT_MS) : Wire.resume(address, session)) {
                     assertEquals(TIMEOUT_MS, wire.session().getTimeOut());
                     assertEquals(
@@ -534,15 +513,21 @@ class LoginsTest {
                     session = wire.session();
                     assertEquals(session.getSessionId(), wire.stat("/n", false).getEphemeralOwner());
                 }
-            } finally {
-                LockServiceCell.await(cell.stop());
+                cell.stop(1);
             }
         }
     }
 
+    /** Returns the address for ZooKeeper's clients, once it serves. */
+    private static String start(LocalCell cell) throws Exception {
+        String address = "127.0.0.1:" + cell.started().replica(1).zooKeeperPort();
+        Waiting.until("the port serves", () -> SecuredServers.serves(address));
+        return address;
+    }
+
     @Test
     void aPasswordInThePlaceOfTheSchemeIsNotRecorded() throws Exception {
-        SecuredServers.await(() -> {
+        Waiting.until("the failed login is reported", () -> {
             try (Wire wire = Wire.open(servers.cell.plain(), TIMEOUT_MS)) {
                 assertEquals("AUTHFAILED 0", addAuth(wire, "digest:ann:misplaced", ""));
             }
@@ -582,7 +567,7 @@ class LoginsTest {
     @Test
     void aFailedLoginIsAudited() throws Exception {
         // The audit log leaves out refusals beyond ten in a second, and other tests may have made those.
-        SecuredServers.await(() -> {
+        Waiting.until("the failed login is reported", () -> {
             try (Wire wire = Wire.open(servers.cell.plain(), TIMEOUT_MS)) {
                 logIn(wire, "trudy", "guess", null);
             }
@@ -591,7 +576,7 @@ class LoginsTest {
     }
 
     private static void awaitAudit(String file, String principal, String action, String target) throws Exception {
-        SecuredServers.await(() -> isAudited(file, principal, action, target));
+        Waiting.until("the audit log has " + action, () -> isAudited(file, principal, action, target));
     }
 
     private static boolean isAudited(String name, String principal, String action, String target) throws IOException {

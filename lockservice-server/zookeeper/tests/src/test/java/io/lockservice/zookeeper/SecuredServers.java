@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
@@ -92,7 +91,7 @@ final class SecuredServers implements AutoCloseable {
         command.add(settings.toString());
         zooKeeper = Programs.start(command, directory.resolve("zookeeper.log"));
         processes.start(1);
-        await(() -> {
+        Waiting.until("both servers serve", () -> {
             assertTrue(processes.process(1).isAlive(), processes.log(1));
             assertTrue(zooKeeper.isAlive(), Files.readString(directory.resolve("zookeeper.log")));
             return serves(real.plain()) && listens(real.tls()) && serves(cell.plain());
@@ -124,15 +123,6 @@ final class SecuredServers implements AutoCloseable {
         }
     }
 
-    static void await(Callable<Boolean> condition) throws Exception {
-        Backoff backoff = new Backoff();
-        long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - endNanos < 0, "the condition does not come true");
-            backoff.pause();
-        }
-    }
-
     /** Runs the scenario on both servers, and returns the result, which must be the same. */
     <T> T same(Scenario<T> scenario) throws Exception {
         T expected = scenario.run(real);
@@ -141,7 +131,7 @@ final class SecuredServers implements AutoCloseable {
     }
 
     void awaitLog(String text) throws Exception {
-        await(() -> processes.log(1).contains(text));
+        Waiting.until("the log has " + text, () -> processes.log(1).contains(text));
     }
 
     Path both(CertificateDirectory files, String name) throws IOException {

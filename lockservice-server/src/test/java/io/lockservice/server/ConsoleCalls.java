@@ -1,47 +1,40 @@
 package io.lockservice.server;
 
+import static io.lockservice.local.LocalCell.tokenOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.api.StaticToken;
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.Browser;
+import io.lockservice.process.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three replicas to look at in the console. The cell checks instances on loopback, and knows the operator ada and the users bob, carol and dave. */
-final class ConsoleCell implements AutoCloseable {
+/** Logs in to the console of a cell, and sends requests that give it something to show. */
+final class ConsoleCalls {
     static final String SESSION = "Lockservice-Session";
 
     /** One more user, whose name is markup. */
     static final String ODD_USER = "<b>eve";
 
-    final LocalReplicas replicas;
+    private final LocalCell cell;
 
-    ConsoleCell(Path directory) throws Exception {
-        Files.write(
-                Files.createDirectories(directory).resolve("tokens.txt"),
-                Stream.of("ada", "bob", "carol", "dave", ODD_USER)
-                        .map(who -> StaticToken.of(who, tokenOf(who)).line())
-                        .toList());
-        replicas = new LocalReplicas(directory, 3, """
-                security: {tokens: tokens.txt, operators: [ada]}
-                checks: {allowedNetworks: [127.0.0.0/8]}
-                """);
-        replicas.start(1, 2, 3);
-        replicas.awaitReady(1, 2, 3);
+    ConsoleCalls(LocalCell cell) {
+        this.cell = cell;
     }
 
-    private static String tokenOf(String who) {
-        return "token-of-" + who.replaceAll("\\W", "");
+    /** Writes the tokens of the operator ada and the users. Returns settings with them, which also allow checks on loopback. */
+    static String prepare(Path directory) throws IOException {
+        LocalCell.writeTokens(directory, "ada", "bob", "carol", "dave", ODD_USER);
+        return "security: {tokens: tokens.txt, operators: [ada]}\nchecks: {allowedNetworks: [127.0.0.0/8]}\n";
     }
 
     /** Loads the console of replica 1, and logs in. */
     void logIn(Browser browser, String who) {
-        browser.open(replicas.replica(1).url());
+        browser.open(cell.replica(1).url());
         browser.run("sessionStorage.clear()");
         browser.reload();
         browser.await("Who are you?");
@@ -57,7 +50,7 @@ final class ConsoleCell implements AutoCloseable {
 
     JsonObject sendAs(String who, String method, String path, String body, String... headers) throws Exception {
         Stream<String> own = Stream.of("Authorization", "Bearer " + tokenOf(who), "Lockservice-Timeout-Ms", "30000");
-        var reply = replicas.send(
+        var reply = cell.send(
                 1, method, path, body, Stream.concat(own, Stream.of(headers)).toArray(String[]::new));
         assertTrue(reply.statusCode() < 300, reply.body());
         return reply.body().isEmpty() ? new JsonObject() : new JsonObject(reply.body());
@@ -83,18 +76,9 @@ final class ConsoleCell implements AutoCloseable {
 
     /** Waits until the audit log of replica 1 has a line with all these texts. */
     void awaitAudited(String... texts) {
-        LocalReplicas.await("the audit log has " + String.join(" and ", texts), () -> {
-            try {
-                return Files.readAllLines(replicas.data(1).resolve("audit/audit.0.log")).stream()
-                        .anyMatch(line -> Stream.of(texts).allMatch(line::contains));
-            } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
-            }
-        });
-    }
-
-    @Override
-    public void close() {
-        replicas.close();
+        Waiting.until(
+                "the audit log has " + String.join(" and ", texts),
+                () -> Files.readAllLines(cell.data(1).resolve("audit/audit.0.log")).stream()
+                        .anyMatch(line -> Stream.of(texts).allMatch(line::contains)));
     }
 }

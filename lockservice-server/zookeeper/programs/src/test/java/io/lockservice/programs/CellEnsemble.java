@@ -3,6 +3,7 @@ package io.lockservice.programs;
 import static io.lockservice.process.CellProcesses.ALL;
 
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.common.X509Exception;
 
 /** Three processes of the server's jar, with a port for ZooKeeper clients. All settings but those for logins are the defaults. */
-final class Cell implements Ensemble {
+final class CellEnsemble implements Ensemble {
     private static final String CONNECTIONS = "Connections: ";
 
     private final CellProcesses processes;
@@ -25,7 +26,7 @@ final class Cell implements Ensemble {
     private final Security security;
     private final Set<Integer> answering = new TreeSet<>(ALL);
 
-    Cell(Path directory, Security security) throws IOException {
+    CellEnsemble(Path directory, Security security) throws IOException {
         this.security = security;
         processes = new CellProcesses(directory, "-Xmx384m", "-XX:+UseSerialGC");
         zooKeeper = new Loopback(processes.openZooKeeper());
@@ -95,7 +96,7 @@ final class Cell implements Ensemble {
     }
 
     void makeLeader(int replica) {
-        Waiting.until("replica " + replica + " leads", () -> {
+        Waiting.await("replica " + replica + " leads").ignoreExceptions().until(() -> {
             boolean leads = http.get(replica, "/v1/cell").path("leader").asInt() == replica;
             if (!leads) {
                 http.send(replica, "POST", "/v1/cell/leader", "{\"replica\": " + replica + "}");

@@ -2,52 +2,46 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.networks.Networks;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three replicas that may check instances in 127.0.0.0/30. */
-final class RegistryCell implements AutoCloseable {
+/** Requests to a cell's registry. */
+final class RegistryCalls {
+    /** The setting that lets a cell check instances on loopback. */
     static final String CHECKS = "checks: {allowedNetworks: [127.0.0.0/30]}\n";
 
-    final LocalReplicas replicas;
+    private final LocalCell cell;
 
     /** The replica that gets the requests. */
     int asked = 1;
 
-    RegistryCell(Path directory) throws IOException {
-        replicas = new LocalReplicas(directory, 3, CHECKS);
-    }
-
-    RegistryCell started() throws Exception {
-        replicas.start(1, 2, 3);
-        replicas.awaitReady(1, 2, 3);
-        return this;
+    RegistryCalls(LocalCell cell) {
+        this.cell = cell;
     }
 
     int leader() {
-        LocalReplicas.await("a leader", () -> replicas.replica(asked).status().leader() != 0);
-        return replicas.replica(asked).status().leader();
+        return Waiting.until("a leader", () -> cell.replica(asked).status().leader(), id -> id != 0);
     }
 
     /** Returns the id of the killed replica. */
     int killLeader() {
         int leader = leader();
         asked = leader % 3 + 1;
-        replicas.replica(leader).kill().await();
+        cell.replica(leader).kill().await();
         return leader;
     }
 
     /** Restarts the leader with other networks for its checks, and lets it lead again. */
-    void leadWith(Networks allowed) throws Exception {
+    void leadWith(Networks allowed) {
         int former = killLeader();
-        replicas.start(replicas.config().withCheckNetworks(allowed), former, false);
-        replicas.awaitReady(former);
-        LocalReplicas.await("the restarted replica leads", () -> {
+        cell.start(cell.config().withCheckNetworks(allowed), former, false);
+        cell.awaitReady(former);
+        Waiting.until("the restarted replica leads", () -> {
             send("POST", "/v1/cell/leader", "{\"replica\":" + former + "}");
             return leader() == former;
         });
@@ -59,11 +53,7 @@ final class RegistryCell implements AutoCloseable {
                         Stream.of(headers),
                         Stream.of("Content-Type", "application/json", "Lockservice-Timeout-Ms", "30000"))
                 .toArray(String[]::new);
-        try {
-            return replicas.send(asked, method, path, body, all);
-        } catch (Exception failed) {
-            throw new AssertionError(failed);
-        }
+        return cell.send(asked, method, path, body, all);
     }
 
     String must(String method, String path, String body, String... headers) {
@@ -95,17 +85,6 @@ final class RegistryCell implements AutoCloseable {
     }
 
     void await(String service, String... instances) {
-        try {
-            LocalReplicas.await(
-                    "the instances", () -> instances(service + "?status=any").equals(List.of(instances)));
-        } catch (AssertionError late) {
-            assertEquals(List.of(instances), instances(service + "?status=any"));
-            throw late;
-        }
-    }
-
-    @Override
-    public void close() {
-        replicas.close();
+        Waiting.untilAsserted(() -> assertEquals(List.of(instances), instances(service + "?status=any")));
     }
 }

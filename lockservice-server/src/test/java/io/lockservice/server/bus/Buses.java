@@ -1,37 +1,36 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.process.Waiting;
 import io.lockservice.replica.CellIdentity.Verdict;
 import io.lockservice.replica.Message;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
-import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** The buses of one cell in this process, on free ports. */
-final class TestCell implements AutoCloseable {
+final class Buses implements AutoCloseable {
     static final String CELL = "paris";
-    private static final long TIMEOUT_SECONDS = 30;
     private static final long STEP_MS = 5;
 
     private final CellConfig config;
     private final Map<Integer, ReplicaBus> open = new ConcurrentHashMap<>();
     private final Map<Integer, List<String>> received = new ConcurrentHashMap<>();
 
-    TestCell(int replicas) {
+    Buses(int replicas) {
         this(CellConfig.of(CELL, members(replicas)));
     }
 
-    TestCell(CellConfig config) {
+    Buses(CellConfig config) {
         this.config = config;
     }
 
@@ -52,7 +51,7 @@ final class TestCell implements AutoCloseable {
 
     /** Opens a replica with its own configuration. */
     ReplicaBus open(CellConfig seen, int replicaId, long incarnation) {
-        ReplicaBus bus = await(ReplicaBus.open(seen, replicaId, new Incarnation(incarnation, 7)));
+        ReplicaBus bus = Waiting.result(ReplicaBus.open(seen, replicaId, new Incarnation(incarnation, 7)));
         bus.receiver(
                 (sender, messages) -> Verdict.ADMIT,
                 (from, data, version, messages) ->
@@ -64,7 +63,7 @@ final class TestCell implements AutoCloseable {
     void close(int replicaId) {
         ReplicaBus bus = open.remove(replicaId);
         if (bus != null) {
-            await(bus.close());
+            Waiting.result(bus.close());
         }
     }
 
@@ -91,21 +90,18 @@ final class TestCell implements AutoCloseable {
     /** Repeats {@code step} on the event loop of the bus until {@code done}. */
     static void untilOn(ReplicaBus bus, Consumer<ReplicaBus> step, BooleanSupplier done) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        bus.context()
-                .runOnContext(started -> bus.vertx().setPeriodic(STEP_MS, timer -> {
-                    try {
+        Waiting.await("the buses are as wanted")
+                .pollInterval(Duration.ofMillis(STEP_MS))
+                .until(() -> {
+                    runOn(bus, () -> {
                         if (done.getAsBoolean()) {
-                            bus.vertx().cancelTimer(timer);
                             result.complete(true);
-                        } else if (!result.isDone()) {
+                        } else {
                             step.accept(bus);
                         }
-                    } catch (RuntimeException | Error broken) {
-                        bus.vertx().cancelTimer(timer);
-                        result.completeExceptionally(broken);
-                    }
-                }));
-        await(result);
+                    });
+                    return result.isDone();
+                });
     }
 
     /** Sends a message to a peer in its own envelope. */
@@ -117,28 +113,7 @@ final class TestCell implements AutoCloseable {
     }
 
     static void runOn(ReplicaBus bus, Runnable action) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        bus.context().runOnContext(started -> {
-            try {
-                action.run();
-                done.complete(true);
-            } catch (RuntimeException | Error broken) {
-                done.completeExceptionally(broken);
-            }
-        });
-        await(done);
-    }
-
-    static <T> T await(Future<T> future) {
-        return await(future.toCompletionStage().toCompletableFuture());
-    }
-
-    static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (Exception e) {
-            throw new AssertionError("did not happen: " + e, e);
-        }
+        Waiting.result(CompletableFuture.runAsync(action, task -> bus.context().runOnContext(onLoop -> task.run())));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Journal;
 import io.lockservice.log.Member;
+import io.lockservice.process.Waiting;
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.Replica;
@@ -34,14 +35,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** A cell on one event loop, with everything except the network between the replicas. */
-final class LoopCell implements AutoCloseable {
+/** The drivers and storage of some replicas on one event loop, without servers or a network. A test can wrap their journals. */
+final class WiredDrivers implements AutoCloseable {
     static final String NAME = "test";
 
     private final Vertx vertx = Vertx.vertx();
@@ -54,7 +52,7 @@ final class LoopCell implements AutoCloseable {
     record Sizes(JournalSettings journal, Settings settings) {}
 
     /** Replicas 1 to {@code count}, each in its own directory. {@code disk} wraps their journals. */
-    LoopCell(Path directory, int count, Sizes sizes, UnaryOperator<Journal> disk) throws IOException {
+    WiredDrivers(Path directory, int count, Sizes sizes, UnaryOperator<Journal> disk) throws IOException {
         Configuration all = new Configuration(IntStream.rangeClosed(1, count)
                 .mapToObj(id -> new Member(id, id, true, "localhost", 1, 1))
                 .toList());
@@ -121,17 +119,6 @@ final class LoopCell implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** Waits until a condition holds that other threads change. */
-    static void await(String what, BooleanSupplier isSo) {
-        long endNanos = System.nanoTime() + 60_000_000_000L;
-        while (!isSo.getAsBoolean()) {
-            if (System.nanoTime() - endNanos > 0) {
-                throw new AssertionError("not within a minute: " + what);
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
-    }
-
     List<Throwable> failures() {
         return List.copyOf(failures);
     }
@@ -143,13 +130,9 @@ final class LoopCell implements AutoCloseable {
             drivers.values().forEach(ReplicaDriver::stop);
             stopped.complete(null);
         });
-        stopped.orTimeout(10, TimeUnit.SECONDS).join();
+        Waiting.result(stopped);
         storage.forEach(Runnable::run);
-        vertx.close()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .orTimeout(10, TimeUnit.SECONDS)
-                .join();
+        Waiting.result(vertx.close());
     }
 
     /** Passes messages to the other replicas on the same event loop. */
