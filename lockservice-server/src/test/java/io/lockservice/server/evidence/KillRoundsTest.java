@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class KillRoundsTest {
-    private static final int ROUNDS = Integer.getInteger("evidence.rounds", 3);
+    /** The first rounds kill a leader, the next leader, all replicas, and then two that die again while they start. */
+    private static final int FIXED_ROUNDS = 4;
+
+    private static final int ROUNDS = Integer.getInteger("evidence.rounds", FIXED_ROUNDS);
     private static final long SEED = Long.getLong("evidence.seed", 1);
     /** Number of rounds after which the load stops and the replicas are compared. */
     private static final int ROUNDS_BETWEEN_CHECKS = 10;
@@ -88,13 +91,14 @@ final class KillRoundsTest {
                 }
             }
             load.stop();
+            load.checkUsed();
             assertTrue(checkpoints.taken() > ROUNDS / 4, "checkpoints were taken all the time: " + checkpoints.taken());
             assertTrue(ROUNDS < 2 || checkpoints.transferred() > 0, "no checkpoint was transferred");
             System.out.println("kill rounds: " + ROUNDS + " rounds, " + this);
         }
 
         private void round(int round) throws Exception {
-            List<Integer> victims = victims();
+            List<Integer> victims = victims(round);
             boolean isAbsence = round % ROUNDS_BETWEEN_ABSENCES == 2;
             if (isAbsence) {
                 victims = victims.subList(0, 1);
@@ -102,13 +106,17 @@ final class KillRoundsTest {
             isMinority = victims.size() == 1;
             kill(victims);
             long transfers = checkpoints.transferred();
+            if (isMinority && round <= FIXED_ROUNDS) {
+                cell.awaitLeader(victims.get(0));
+                load.awaitMore(200);
+            }
             if (isAbsence) {
                 awaitLogDropped(victims.get(0));
             } else {
                 pause(500);
             }
             victims.forEach(cell::start);
-            if (random.nextInt(3) == 0) {
+            if (round == FIXED_ROUNDS || (round > FIXED_ROUNDS && random.nextInt(3) == 0)) {
                 pause(2_000);
                 List<Integer> again = victims.subList(0, 1 + random.nextInt(victims.size()));
                 kill(again);
@@ -118,6 +126,10 @@ final class KillRoundsTest {
                 cell.awaitCell(each -> checkpoints.transferred() > transfers, Duration.ofMinutes(3));
             }
             Whole.await(cell);
+            if (round < FIXED_ROUNDS) {
+                // This also checks the derived state, under load.
+                cell.awaitAllCaughtUp();
+            }
             checkpoints.look();
         }
 
@@ -147,23 +159,21 @@ final class KillRoundsTest {
             }
         }
 
-        /** One, two or all of them, at random. */
-        private List<Integer> victims() {
-            List<Integer> all = new ArrayList<>();
-            for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
-                all.add(id);
-            }
+        /** After the fixed rounds: one, two or all replicas, at random. */
+        private List<Integer> victims(int round) throws InterruptedException {
+            List<Integer> all = new ArrayList<>(CellProcesses.ALL);
             Collections.shuffle(all, random);
-            int dice = random.nextInt(4);
-            return all.subList(0, dice < 2 ? 1 : dice);
+            return switch (round) {
+                case 1, 2 -> List.of(cell.awaitLeader(0));
+                case 3 -> all;
+                case FIXED_ROUNDS -> all.subList(0, 2);
+                default -> all.subList(0, Math.max(1, random.nextInt(4)));
+            };
         }
 
         private void kill(List<Integer> victims) throws InterruptedException {
-            victims.forEach(id -> cell.process(id).destroyForcibly());
-            for (int id : victims) {
-                cell.kill(id);
-                kills++;
-            }
+            cell.kill(victims);
+            kills += victims.size();
         }
 
         /** Waits for a random time, so that the next step hits the replicas in any state. */

@@ -1,5 +1,6 @@
 package io.lockservice.server.evidence;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
@@ -79,7 +80,9 @@ final class LedgerLoad extends ClientLoad {
             return;
         }
         assertTrue(answer.status() == 200 || answer.status() == 201, answer::text);
-        file.acknowledged(write, answer.json().get("contentGeneration").asLong());
+        long generation = answer.json().get("contentGeneration").asLong();
+        assertEquals(generation == 1 ? 201 : 200, answer.status(), answer::text);
+        file.acknowledged(write, generation);
         writtenBytes.addAndGet(content.length);
         checkRevision(answer, floor);
     }
@@ -111,6 +114,12 @@ final class LedgerLoad extends ClientLoad {
         for (FileLedger file : files) {
             read(client, file);
         }
+    }
+
+    /** Fails if the clients did too little for their checks to mean anything. */
+    void checkUsed() {
+        files.subList(0, CAREFUL + BULKY).forEach(file -> assertTrue(file.acknowledged() > 0, file.name()));
+        assertTrue(grants() > 20, "the locks were used: " + grants());
     }
 
     static String path(FileLedger file) {
