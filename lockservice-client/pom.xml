@@ -201,10 +201,18 @@
             </filter>
           </filters>
           <transformers combine.children="append">
-            <!-- Its licence must go with it, but is not in its jar. -->
+            <!-- Licences and notices that the jars of the libraries lack. -->
             <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-              <resource>META-INF/LICENSE-jmustache.txt</resource>
-              <file>${project.basedir}/src/main/licenses/jmustache.txt</file>
+              <resource>META-INF/lockservice/LICENSE-jmustache.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/jmustache.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-netty.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/netty.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-vertx.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/vertx.txt</file>
             </transformer>
           </transformers>
         </configuration>

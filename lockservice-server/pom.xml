@@ -252,7 +252,41 @@
                 <exclude>**</exclude>
               </excludes>
             </filter>
+            <!-- Nothing uses this list of domains, which has a licence of its own. -->
+            <filter>
+              <artifact>com.google.guava:guava</artifact>
+              <excludes>
+                <exclude>com/google/thirdparty/**</exclude>
+              </excludes>
+            </filter>
           </filters>
+          <transformers combine.children="append">
+            <!-- Licences and notices that the jars of the libraries lack. -->
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-apr.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/apr.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-lz4.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/lz4.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-mapdb.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/mapdb.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-netty.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/netty.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-preact.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/preact.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-vertx.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/vertx.txt</file>
+            </transformer>
+          </transformers>
         </configuration>
       </plugin>
       <plugin>

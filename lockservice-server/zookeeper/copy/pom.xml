@@ -117,6 +117,15 @@
             <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
               <resource>META-INF/NOTICE.txt</resource>
             </transformer>
+            <!-- Licences and notices that the jars of the libraries lack. -->
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-netty.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/netty.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-zookeeper.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/zookeeper.txt</file>
+            </transformer>
           </transformers>
         </configuration>
       </plugin>
