@@ -21,6 +21,11 @@
     <module>spring-boot-starter</module>
   </modules>
 
+  <properties>
+    <!-- The step shaded-sources makes the source jars. -->
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -58,14 +63,6 @@
           <artifactId>maven-shade-plugin</artifactId>
           <configuration>
             <relocations>
-              <!-- The client moves too, because its signatures name Vert.x. So no class is in both clients. -->
-              <relocation>
-                <pattern>io.lockservice.</pattern>
-                <shadedPattern>io.lockservice.shaded.</shadedPattern>
-                <excludes>
-                  <exclude>%regex[io/lockservice/(spi/.*|shaded/.*|[A-Z][^/]*)]</exclude>
-                </excludes>
-              </relocation>
               <relocation>
                 <pattern>io.vertx.</pattern>
                 <shadedPattern>io.lockservice.shaded.io.vertx.</shadedPattern>
@@ -80,9 +77,8 @@
               </relocation>
               <!-- The host's Vert.x would find these files, and its system properties would reach ours. -->
               <relocation>
-                <pattern>^(vertx\.[a-zA-Z][a-zA-Z.-]*)$</pattern>
-                <shadedPattern>io.lockservice.shaded.$1</shadedPattern>
-                <rawString>true</rawString>
+                <pattern>vertx.</pattern>
+                <shadedPattern>io.lockservice.shaded.vertx.</shadedPattern>
               </relocation>
               <relocation>
                 <pattern>META-INF/vertx/</pattern>
@@ -92,6 +88,22 @@
               <relocation>
                 <pattern>META-INF/maven/</pattern>
                 <shadedPattern>META-INF/lockservice/maven/</shadedPattern>
+              </relocation>
+              <!-- This changes nothing, but spares the JDK's names the slow rule below. -->
+              <relocation>
+                <pattern>java.</pattern>
+                <shadedPattern>java.</shadedPattern>
+              </relocation>
+              <!--
+                The client moves too, because its signatures name Vert.x. So no class is in both clients.
+                This rule is the last, because the plugin compiles its expression for each name that gets this far.
+              -->
+              <relocation>
+                <pattern>io.lockservice.</pattern>
+                <shadedPattern>io.lockservice.shaded.</shadedPattern>
+                <excludes>
+                  <exclude>%regex[io/lockservice/(spi/.*|shaded/.*|[A-Z][^/]*)]</exclude>
+                </excludes>
               </relocation>
             </relocations>
             <transformers combine.self="override">
@@ -105,6 +117,44 @@
               </transformer>
             </transformers>
           </configuration>
+        </plugin>
+        <!--
+          Packs our own sources, which a module names in shaded.sources, under the new names and with the same line numbers.
+          maven-shade-plugin would download the sources of all libraries, and rename the interfaces too.
+        -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <executions>
+            <execution>
+              <id>shaded-sources</id>
+              <phase>package</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <target>
+                  <property name="moved" location="${project.build.directory}/shaded-sources"/>
+                  <property name="packed" location="${project.build.directory}/${project.build.finalName}-sources.jar"/>
+                  <delete dir="${moved}" file="${packed}"/>
+                  <copy todir="${moved}" encoding="UTF-8">
+                    <fileset dir="${maven.multiModuleProjectDirectory}" includes="${shaded.sources}" excludes="**/client/certs/,**/client/cli/"/>
+                    <regexpmapper from="/java/io/lockservice/(.*)" to="io/lockservice/shaded/\1" handledirsep="true"/>
+                    <filterchain>
+                      <tokenfilter>
+                        <filetokenizer/>
+                        <replaceregex pattern="io\.lockservice\.(?!spi\b|shaded\b|[A-Z])" replace="io.lockservice.shaded." flags="g"/>
+                        <replaceregex pattern="(io\.vertx|io\.netty|com\.fasterxml\.jackson)\." replace="io.lockservice.shaded.\0" flags="g"/>
+                      </tokenfilter>
+                    </filterchain>
+                  </copy>
+                  <!-- A fixed time makes two builds give the same jar. -->
+                  <zip destfile="${packed}" basedir="${moved}" modificationtime="2000-01-01T00:00:00"/>
+                  <attachartifact file="${packed}" classifier="sources" type="jar"/>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -17,6 +17,7 @@
   <properties>
     <module.name>io.lockservice.shaded</module.name>
     <fixtures.skip>false</fixtures.skip>
+    <shaded.sources>lockservice-core/src/main/java/,lockservice-client/src/main/java/</shaded.sources>
   </properties>
 
   <dependencies>
@@ -57,6 +58,10 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
           <artifactSet>
@@ -83,6 +88,17 @@
               </excludes>
             </filter>
           </filters>
+          <transformers combine.children="append">
+            <!-- Licences and notices that the jars of the libraries lack. -->
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-netty.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/netty.txt</file>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/lockservice/LICENSE-vertx.txt</resource>
+              <file>${maven.multiModuleProjectDirectory}/config/licenses/vertx.txt</file>
+            </transformer>
+          </transformers>
         </configuration>
       </plugin>
       <plugin>

@@ -17,6 +17,7 @@
   <properties>
     <module.name>io.lockservice.shaded.spring.boot</module.name>
     <starter.package>io.lockservice.shaded.spring.boot</starter.package>
+    <shaded.sources>lockservice-client/spring-boot-starter/src/main/java/</shaded.sources>
   </properties>
 
   <dependencies>
@@ -42,6 +43,10 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>

@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
-import io.lockservice.process.Backoff;
+import io.lockservice.process.Notices;
 import io.lockservice.process.Programs;
 import io.lockservice.process.Release;
 import io.lockservice.process.RunningProgram;
+import io.lockservice.process.Waiting;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -21,8 +22,11 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -35,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is in the jar, and whether programs run with it. */
-@Timeout(180)
+@Timeout(600)
 @LockServiceTest(replicas = 1)
 class ShadedJarIT {
     private static final List<String> CLASS_PATH =
@@ -104,14 +108,48 @@ class ShadedJarIT {
         assertTrue(modules.size() > 10);
         try (FileSystem jar = FileSystems.newFileSystem(Path.of(SHADED))) {
             String list = Files.readString(jar.getPath("META-INF/lockservice/THIRD-PARTY.txt"));
+            List<String> listed = new ArrayList<>();
             for (String module : modules) {
                 Properties pom = new Properties();
                 pom.load(Files.newBufferedReader(jar.getPath(module), UTF_8));
                 assertTrue(list.contains("\n" + pom.getProperty("groupId")), module);
+                listed.add(pom.getProperty("artifactId") + "-" + pom.getProperty("version") + ".jar");
+            }
+            for (String library : Notices.librariesIn(SHADED)) {
+                assertTrue(listed.contains(new File(library).getName()), library);
             }
             assertFalse(list.contains("${"));
             assertTrue(Files.readString(jar.getPath("META-INF/LICENSE")).contains("Apache License"));
             assertTrue(Files.readString(jar.getPath("META-INF/NOTICE")).contains("Jackson"));
+        }
+        Notices.assertKeptIn(SHADED);
+    }
+
+    /** A debugger needs the source under the name of the class, and an editor needs imports that exist. */
+    @Test
+    void eachOfOurClassesHasItsSource() throws IOException {
+        Set<String> files = new HashSet<>(entries(SHADED));
+        files.addAll(entries(API));
+        List<String> ours = files.stream()
+                .filter(Pattern.compile("io/lockservice/shaded/(?!io/|com/)[^$]*\\.class")
+                        .asMatchPredicate())
+                .toList();
+        assertFalse(ours.isEmpty());
+        Pattern imported =
+                Pattern.compile("import (?:static )?((?:io\\.(?:lockservice|vertx|netty)|com\\.fasterxml)[^A-Z]*\\w+)");
+        try (FileSystem sources = FileSystems.newFileSystem(Path.of(SHADED.replaceFirst("\\.jar$", "-sources.jar")))) {
+            for (String name : ours) {
+                String source = Files.readString(sources.getPath(name.replace(".class", ".java")));
+                String itsPackage = name.substring(0, name.lastIndexOf('/')).replace('/', '.');
+                assertTrue(source.contains("package " + itsPackage + ";"), name);
+                // The test kit also imports the server.
+                if (!itsPackage.endsWith(".testkit")) {
+                    imported.matcher(source)
+                            .results()
+                            .map(each -> each.group(1).replace('.', '/') + ".class")
+                            .forEach(each -> assertTrue(files.contains(each), name + " imports " + each));
+                }
+            }
         }
     }
 
@@ -168,10 +206,10 @@ class ShadedJarIT {
                 }
                 """;
         WeakReference<ClassLoader> loader = runInOwnLoader(cell, compile(directory, more, "-cp", API));
-        for (Backoff backoff = new Backoff(); !loader.refersTo(null); backoff.pause()) {
-            assertFalse(Thread.interrupted());
+        Waiting.until("the classes are unloaded", () -> {
             System.gc();
-        }
+            return loader.refersTo(null);
+        });
     }
 
     private static WeakReference<ClassLoader> runInOwnLoader(LockServiceCell cell, Path classes) throws Exception {
