@@ -34,7 +34,7 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The kit has the runnable jars of these two as resources. -->
+    <!-- The kit has the contents of their runnable jars as a resource. -->
     <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-client</artifactId>
@@ -54,32 +54,37 @@
 
   <build>
     <plugins>
+      <!--
+        Merges the two runnable jars for KitLoader. The result is not compressed: the kit's jar compresses it as a whole, which saves a
+        third. A fixed time makes two builds give the same jar.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>runnable-jars</id>
+            <id>cell-jar</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>copy-resources</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.outputDirectory}/io/lockservice/testkit</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>../target</directory>
-                  <includes>
-                    <include>lockctl.jar</include>
-                  </includes>
-                </resource>
-                <resource>
-                  <directory>../../lockservice-server/target</directory>
-                  <includes>
-                    <include>lockservice-server.jar</include>
-                  </includes>
-                </resource>
-              </resources>
+              <target>
+                <property name="kit" location="${project.build.outputDirectory}/io/lockservice/testkit"/>
+                <delete dir="${kit}" includes="*.jar"/>
+                <zip destfile="${kit}/cell.jar" compress="false" duplicate="fail" filesonly="true" modificationtime="2000-01-01T00:00:00">
+                  <!-- The kit needs no native code. The server's list of libraries would be wrong here. -->
+                  <zipfileset src="../../lockservice-server/target/lockservice-server.jar"
+                              excludes="**/*.so,**/*.dll,**/*.dylib,io/netty/channel/epoll/,META-INF/sbom/"/>
+                  <!-- The client, and its library for certificates. The server has its other libraries. -->
+                  <zipfileset src="../target/lockctl.jar" excludes="io/lockservice/client/cli/">
+                    <include name="io/lockservice/client/"/>
+                    <include name="META-INF/services/io.lockservice.*"/>
+                    <include name="**/org/bouncycastle/"/>
+                    <include name="META-INF/LICENSE.md"/>
+                  </zipfileset>
+                </zip>
+              </target>
             </configuration>
           </execution>
         </executions>

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the server and the full client from the kit's own jars. It shares only the JDK and our interfaces with the tests. */
+/** Loads the server and the full client from the kit's inner jar. It shares only the JDK and our interfaces with the tests. */
 final class KitLoader extends URLClassLoader {
     private static final Set<String> SHARED = Set.of("io.lockservice", "io.lockservice.spi", "io.lockservice.testkit");
     private static final String ISOLATED = "io.lockservice.testkit.isolated";
@@ -32,10 +32,7 @@ final class KitLoader extends URLClassLoader {
     }
 
     private KitLoader(Path directory) throws IOException {
-        super(
-                "lockservice-testkit",
-                new URL[] {unpack("lockctl.jar", directory), unpack("lockservice-server.jar", directory)},
-                getPlatformClassLoader());
+        super("lockservice-testkit", new URL[] {unpack("cell.jar", directory)}, getPlatformClassLoader());
     }
 
     static TestCell start(
@@ -59,7 +56,7 @@ final class KitLoader extends URLClassLoader {
                 directory.toFile().deleteOnExit();
                 loader = new KitLoader(directory);
             } catch (IOException e) {
-                throw new UncheckedIOException("the test kit cannot unpack its jars into java.io.tmpdir", e);
+                throw new UncheckedIOException("the test kit cannot unpack its jar into java.io.tmpdir", e);
             }
         }
         return loader;

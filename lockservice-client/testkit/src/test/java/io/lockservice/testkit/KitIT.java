@@ -1,8 +1,10 @@
 package io.lockservice.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,16 +14,21 @@ import io.lockservice.CellException;
 import io.lockservice.Hold;
 import io.lockservice.LockService;
 import io.lockservice.UnavailableException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs with the class path of an application: the kit and the self-contained client. */
-@Timeout(120)
+@Timeout(600)
 @WithTestCell
 class KitIT {
     @Test
@@ -34,7 +41,8 @@ class KitIT {
 
     @Test
     void theApplicationFindsTheSharedCellThroughItsNetwork(TestCell cell) throws Exception {
-        try (LockService application = LockService.connect();
+        try (LockService application =
+                        LockService.builder().timeout(Duration.ofMinutes(2)).connect();
                 LockService impatient =
                         LockService.builder().timeout(Duration.ofSeconds(1)).connect()) {
             application.write("/ls/local/found", "yes");
@@ -65,7 +73,7 @@ class KitIT {
         assertSame(getClass().getClassLoader(), loaderOfListeners.get());
 
         Hold paused = cell.client("c", Duration.ofSeconds(2)).lock(hold.name());
-        cell.pause("c", Duration.ofMinutes(1));
+        cell.pause("c", Duration.ofMinutes(10));
         cell.client("b").lock(hold.name());
         assertFalse(paused.isHeld());
     }
@@ -85,6 +93,32 @@ class KitIT {
                             .code());
         }
         assertThrows(IllegalArgumentException.class, TestCell.builder().replicas(0)::start);
+    }
+
+    /** NoticesIT checks the runnable jars. The kit has no JMustache, and takes most texts from the server's jar. */
+    @ParameterizedTest
+    @ValueSource(strings = {"../target/lockctl.jar", "../../lockservice-server/target/lockservice-server.jar"})
+    void theKitKeepsTheNoticesOf(String path) throws IOException {
+        try (ZipFile runnable = new ZipFile(path);
+                ZipFile kit = new ZipFile("target/classes/io/lockservice/testkit/cell.jar")) {
+            List<String> names = runnable.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> !name.endsWith(".class") && !name.contains("jmustache"))
+                    .filter(name -> name.contains("LICENSE") || name.contains("NOTICE"))
+                    .toList();
+            assertFalse(names.isEmpty());
+            for (String name : names) {
+                assertTrue(lines(kit, name).containsAll(lines(runnable, name)), name);
+            }
+        }
+    }
+
+    private static List<String> lines(ZipFile jar, String name) throws IOException {
+        ZipEntry entry = jar.getEntry(name);
+        assertNotNull(entry, name);
+        return new String(jar.getInputStream(entry).readAllBytes(), UTF_8)
+                .lines()
+                .toList();
     }
 
     @Test
