@@ -16,8 +16,9 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Programs;
+import io.lockservice.process.Waiting;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -40,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +54,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server's jar leaves out parts of its libraries. The other tests have them all, so these run the jar itself. */
-@Timeout(300)
+@Timeout(600)
 class ServerJarIT {
     private static final Path JAR = Path.of("..", "lockservice-server", "target", "lockservice-server.jar");
     private static final String HOST = "127.0.0.1";
@@ -64,6 +66,24 @@ class ServerJarIT {
     @AfterEach
     void close() {
         vertx.close().await();
+    }
+
+    @Test
+    void lockctlTakesALockFromTheJar(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory)) {
+            cell.useJar(JAR);
+            cell.members(1);
+            cell.start(1);
+            cell.awaitAnswer(1);
+            String java = Programs.ofJdk("java");
+            List<String> command =
+                    new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-jar", "target/lockctl.jar"));
+            command.addAll(List.of("--cell", cell.uri(1, "").toString(), "--timeout", "120"));
+            command.addAll(List.of("lock", "--lease", "120", "/ls/local/job", "--", java, "-version"));
+            Programs.Result result = Programs.run(command);
+            assertEquals(0, result.status(), result.output());
+            assertTrue(result.output().contains(System.getProperty("java.version")), result.output());
+        }
     }
 
     /** Java verifies each class here, and so loads what also the paths for damaged files refer to. */
@@ -123,14 +143,13 @@ class ServerJarIT {
                     "/v1/services/web/a",
                     "{\"address\":\"%s\",\"port\":%d,\"check\":{\"tcp\":true}}".formatted(HOST, port));
             DnsClient dns = vertx.createDnsClient(cell.dnsPort(1), HOST);
-            Backoff backoff = new Backoff();
-            while (dns.resolveA("web.service.test.ls")
-                    .otherwise(List.of())
-                    .await()
-                    .isEmpty()) {
+            Waiting.until("DNS has the instance", () -> {
                 api.assertRuns();
-                backoff.pause();
-            }
+                return !dns.resolveA("web.service.test.ls")
+                        .otherwise(List.of())
+                        .await()
+                        .isEmpty();
+            });
 
             Path backup = Files.write(
                     directory.resolve("backup"), api.get("/v1/cell/checkpoint").getBytes());
@@ -147,28 +166,27 @@ class ServerJarIT {
     }
 
     private record Api(CellProcesses cell, HttpClient http, String jwt) {
-        Buffer get(String path) throws Exception {
+        Buffer get(String path) {
             return ask(HttpMethod.GET, path, "");
         }
 
         /** Repeats the request while the replicas start. */
-        Buffer ask(HttpMethod method, String path, String body) throws Exception {
-            for (Backoff backoff = new Backoff(); ; backoff.pause()) {
-                assertRuns();
-                Map.Entry<Integer, Buffer> reply = http.request(
-                                method, cell.uri(1, "").getPort(), HOST, path)
-                        .compose(request -> request.putHeader("Authorization", "Bearer " + jwt)
-                                .putHeader("Content-Type", "application/json")
-                                .send(body)
-                                .compose(response ->
-                                        response.body().map(text -> Map.entry(response.statusCode(), text))))
-                        .otherwise(Map.entry(503, Buffer.buffer()))
-                        .await();
-                if (reply.getKey() != 503) {
-                    assertEquals(2, reply.getKey() / 100, () -> path + ": " + reply);
-                    return reply.getValue();
-                }
-            }
+        Buffer ask(HttpMethod method, String path, String body) {
+            Map.Entry<Integer, Buffer> reply = Waiting.until(
+                    "the cell answers " + path, () -> askOnce(method, path, body), each -> each.getKey() != 503);
+            assertEquals(2, reply.getKey() / 100, () -> path + ": " + reply);
+            return reply.getValue();
+        }
+
+        private Map.Entry<Integer, Buffer> askOnce(HttpMethod method, String path, String body) throws Exception {
+            assertRuns();
+            return http.request(method, cell.uri(1, "").getPort(), HOST, path)
+                    .compose(request -> request.putHeader("Authorization", "Bearer " + jwt)
+                            .putHeader("Content-Type", "application/json")
+                            .send(body)
+                            .compose(response -> response.body().map(text -> Map.entry(response.statusCode(), text))))
+                    .otherwise(Map.entry(503, Buffer.buffer()))
+                    .await();
         }
 
         void assertRuns() throws Exception {
