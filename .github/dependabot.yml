@@ -1,0 +1,68 @@
+# One pull request a month for each ecosystem. Dependabot does not see the tools in .ci/tools, the console's copies of js-yaml and jsdiff,
+# or the base of the image.
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: [/, /docs/examples/micronaut, /docs/examples/quarkus]
+    schedule: {interval: monthly}
+    commit-message: {prefix: build}
+    groups:
+      # A new major version gets a pull request of its own.
+      java: {update-types: [minor, patch]}
+    # This module tests Spring Boot 3.5, with the libraries that it chooses.
+    exclude-paths: [lockservice-client/spring-boot-starter/boot-3/**]
+    ignore:
+      - dependency-name: io.lockservice:*
+      # Later versions need a JDK after 17.
+      - dependency-name: com.google.errorprone:error_prone_core
+      - dependency-name: io.micronaut.platform:*
+        update-types: ['version-update:semver-major']
+      # MapDB is built for these.
+      - dependency-name: org.eclipse.collections:*
+      - dependency-name: org.jetbrains.kotlin:*
+      - dependency-name: org.mapdb:elsa
+      # Only a released server in the upgrade tests uses it.
+      - dependency-name: org.webjars.npm:js-yaml
+      # ZooKeeper's server in the tests is built for these.
+      - dependency-name: io.dropwizard.metrics:metrics-core
+      - dependency-name: org.xerial.snappy:snappy-java
+      # Kafka 4 does not use ZooKeeper.
+      - dependency-name: org.apache.kafka:*
+        update-types: ['version-update:semver-major']
+      # The starter and the adapters are built for one generation of Spring.
+      - dependency-name: org.springframework*
+        update-types: ['version-update:semver-major', 'version-update:semver-minor']
+
+  - package-ecosystem: npm
+    directory: /lockservice-client/node
+    schedule: {interval: monthly}
+    commit-message: {prefix: build}
+    groups:
+      node: {patterns: ['*']}
+    ignore:
+      # The types and linters must fit Node 18.
+      - dependency-name: '*'
+        update-types: ['version-update:semver-major']
+
+  - package-ecosystem: pip
+    directory: /lockservice-client/python
+    schedule: {interval: monthly}
+    commit-message: {prefix: build}
+    # The client names the lowest setuptools that can build it.
+    versioning-strategy: increase-if-necessary
+    groups:
+      python: {patterns: ['*']}
+
+  - package-ecosystem: gomod
+    directory: /lockservice-client/go
+    schedule: {interval: monthly}
+    commit-message: {prefix: build}
+    groups:
+      go: {patterns: ['*']}
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule: {interval: monthly}
+    commit-message: {prefix: ci}
+    groups:
+      actions: {patterns: ['*']}
