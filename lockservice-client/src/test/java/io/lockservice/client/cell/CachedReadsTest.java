@@ -1,5 +1,6 @@
 package io.lockservice.client.cell;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,6 +15,7 @@ import io.lockservice.client.node.Contents;
 import io.lockservice.client.node.Handle;
 import io.lockservice.client.node.Nodes;
 import io.lockservice.client.node.OpenOptions;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,26 +31,25 @@ import org.junit.jupiter.api.Test;
 
 /** After a write was acknowledged, no client reads an older state, even from its cache. */
 @Tag("slow")
+@LockServiceTest
 class CachedReadsTest extends CellTest {
     private static final String NAME = "/ls/test/config";
-    private static final long LEASE_MS = 2_000;
 
-    private Nodes caching(LockServiceClient client) {
-        return Nodes.of(TestCell.await(client.openSession(
-                SessionOptions.named("reader").withLeaseMs(LEASE_MS).withCache())));
+    private Nodes caching(LockServiceClient client, long leaseMs) {
+        return Nodes.of(result(client.openSession(
+                SessionOptions.named("reader").withLeaseMs(leaseMs).withCache())));
     }
 
     private Nodes plain() {
-        return Nodes.of(TestCell.await(client().openSession(SessionOptions.named("writer"))));
+        return Nodes.of(result(client().openSession(SessionOptions.named("writer"))));
     }
 
     private static void write(Nodes nodes, String name, int value) {
-        TestCell.await(nodes.setContents(name, bytes(Integer.toString(value))).future());
+        result(nodes.setContents(name, bytes(Integer.toString(value))).future());
     }
 
     private static int read(Nodes nodes, String name) {
-        return Integer.parseInt(
-                TestCell.await(nodes.getContentsAndStat(name).future()).text());
+        return Integer.parseInt(result(nodes.getContentsAndStat(name).future()).text());
     }
 
     private static byte[] bytes(String text) {
@@ -59,7 +60,7 @@ class CachedReadsTest extends CellTest {
     void noReaderSeesOldContentAfterAWriteIsAcknowledged() throws InterruptedException {
         Nodes writer = plain();
         write(writer, NAME, 0);
-        Nodes reader = caching(client());
+        Nodes reader = caching(client(), 12_000);
         Watch watch = new Watch(reader);
         watch.start();
         for (int round = 1; round <= 300; round++) {
@@ -75,7 +76,7 @@ class CachedReadsTest extends CellTest {
 
     @Test
     void aWriterWithACacheReadsItsOwnWrites() throws InterruptedException {
-        Nodes both = caching(client());
+        Nodes both = caching(client(), 12_000);
         write(both, NAME, 0);
         Watch watch = new Watch(both);
         watch.start();
@@ -89,15 +90,16 @@ class CachedReadsTest extends CellTest {
     }
 
     @Test
+    @LockServiceTest
     void noReaderSeesOldContentWhenTheLeaderChanges() throws InterruptedException {
         Nodes writer = plain();
         write(writer, NAME, 0);
-        Nodes reader = caching(client());
+        Nodes reader = caching(client(), 12_000);
         Watch watch = new Watch(reader);
         watch.start();
         for (int round = 1; round <= 60; round++) {
             if (round == 30) {
-                cell.stop(leader());
+                cell.stopLeader();
             }
             write(writer, NAME, round);
             watch.done.set(round);
@@ -110,47 +112,41 @@ class CachedReadsTest extends CellTest {
     @Test
     void aNewNodeIsSeenAlthoughItsAbsenceWasCached() {
         Nodes writer = plain();
-        Nodes reader = caching(client());
+        Nodes reader = caching(client(), 12_000);
         for (int round = 0; round < 50; round++) {
             String name = "/ls/test/n" + round;
-            assertThrows(
-                    AssertionError.class,
-                    () -> TestCell.await(reader.getStat(name).future()));
+            assertThrows(AssertionError.class, () -> result(reader.getStat(name).future()));
             assertEquals(
-                    round,
-                    TestCell.await(reader.readDir("/ls/test").future()).names().size());
+                    round, result(reader.readDir("/ls/test").future()).names().size());
             write(writer, name, round);
             assertEquals(round, read(reader, name));
             assertEquals(
                     round + 1,
-                    TestCell.await(reader.readDir("/ls/test").future()).names().size());
+                    result(reader.readDir("/ls/test").future()).names().size());
         }
         for (int round = 0; round < 50; round++) {
             String name = "/ls/test/n" + round;
-            TestCell.await(writer.delete(name).future());
-            assertThrows(
-                    AssertionError.class,
-                    () -> TestCell.await(reader.getStat(name).future()));
+            result(writer.delete(name).future());
+            assertThrows(AssertionError.class, () -> result(reader.getStat(name).future()));
         }
-        assertEquals(
-                List.of(), TestCell.await(reader.readDir("/ls/test").future()).names());
+        assertEquals(List.of(), result(reader.readDir("/ls/test").future()).names());
     }
 
     @Test
     void aPausedReaderDelaysAWriteUntilItsLeaseEnds() throws Exception {
-        Nodes writer = Nodes.of(TestCell.await(
+        Nodes writer = Nodes.of(result(
                 closing(LockServiceClient.connect(ClientOptions.of(cell.urls()).operationTimeoutMs(30_000)))
                         .openSession(SessionOptions.named("writer"))));
         write(writer, NAME, 1);
         LockServiceClient client = client();
-        Nodes reader = caching(client);
-        Handle handle = TestCell.await(reader.open(NAME, OpenOptions.reading()).future());
+        Nodes reader = caching(client, 6_000);
+        Handle handle = result(reader.open(NAME, OpenOptions.reading()).future());
         assertEquals(1, read(reader, NAME));
         CountDownLatch resumed = new CountDownLatch(1);
         client.loop().execute(() -> await(resumed));
         Future<?> write = writer.setContents(NAME, bytes("2")).future();
         assertEquals(1, read(reader, NAME), "it is not done yet");
-        TestCell.await(write);
+        result(write);
         Future<Contents> byName = reader.getContentsAndStat(NAME).future();
         Future<Contents> byHandle = handle.getContentsAndStat().future();
         assertFalse(byName.isComplete() || byHandle.isComplete(), "its own clock says that the lease is over");
@@ -171,10 +167,10 @@ class CachedReadsTest extends CellTest {
     void aClosedSessionDelaysNoWrites() {
         Nodes writer = plain();
         write(writer, NAME, 1);
-        Session session = TestCell.await(client().openSession(
+        Session session = result(client().openSession(
                         SessionOptions.named("reader").withLeaseMs(60_000).withCache()));
         assertEquals(1, read(Nodes.of(session), NAME));
-        TestCell.await(session.close());
+        result(session.close());
         write(writer, NAME, 2);
     }
 

@@ -1,13 +1,16 @@
 package io.lockservice.client.cell;
 
-import io.lockservice.client.ClientOptions;
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
+
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.SessionApi;
+import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +19,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that each have a cell of their own. */
+/**
+ * The tests of a class share a cell of one replica, which has no sessions and no nodes when a test begins. A test that stops a replica,
+ * or needs a cell without a past, gets its own with {@link LockServiceTest} on the method.
+ */
+@LockServiceTest(replicas = 1)
 @Timeout(120)
 public abstract class CellTest {
     @TempDir
@@ -24,20 +31,34 @@ public abstract class CellTest {
     protected Path directory;
 
     @SuppressWarnings("NullAway.Init")
-    protected TestCell cell;
+    protected LockServiceCell cell;
 
     private final List<LockServiceClient> clients = new ArrayList<>();
 
     @BeforeEach
-    protected final void startCell() {
-        cell = new TestCell();
+    protected final void emptyCell(LockServiceCell given) {
+        cell = given;
+        result(operator().call(SessionApi.listSessions("")).future())
+                .sessions()
+                .forEach(each -> result(operator()
+                        .call(SessionApi.closeSession(each.session(), 0))
+                        .future()
+                        .otherwiseEmpty()));
+        result(operator().call(NodeApi.listChildren("/ls/local")).future())
+                .children()
+                .forEach(each -> result(
+                        operator().call(NodeApi.deleteNode(each.name(), true)).future()));
+    }
+
+    /** This client has no channel, because a test counts the channels of a replica. */
+    private LockServiceClient operator() {
+        return cell.client("operator", options -> options.channel(false));
     }
 
     /** Runs after the test's own cleanup. */
     @AfterEach
-    protected final void stopCell() {
+    protected final void closeClients() {
         clients.forEach(LockServiceClient::close);
-        cell.close();
     }
 
     /** One more client of the cell, closed with the test. */
@@ -47,37 +68,16 @@ public abstract class CellTest {
 
     /** A session of a client of its own. */
     protected final Session session(long leaseMs) {
-        return TestCell.await(client().openSession(SessionOptions.named("test").withLeaseMs(leaseMs)));
-    }
-
-    /**
-     * A session with the shortest lease. Its client stops sending when {@code process} dies, and does not close the session.
-     */
-    protected final Session mortalSession(Vertx process) {
-        LockServiceClient client =
-                LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(process));
-        return TestCell.await(client.openSession(SessionOptions.named("mortal").withLeaseMs(1_000)));
-    }
-
-    /** The URL of the leader. */
-    protected final String leader() {
-        JsonObject cellState = new JsonObject(
-                TestCell.await(client().execute(Operation.get("/v1/cell"))).body());
-        return cell.urls()[cellState.getInteger("leader") - 1];
+        return result(client().openSession(SessionOptions.named("test").withLeaseMs(leaseMs)));
     }
 
     /** Waits until this many requests are in the lock's queue, because the test needs them there. */
     protected final void awaitWaiters(String name, int waiters) {
-        LockServiceClient asking = client();
-        long found;
-        do {
-            Operation question = Operation.get("/v1/locks?prefix=" + name);
-            JsonArray locks =
-                    new JsonObject(TestCell.await(asking.execute(question)).body()).getJsonArray("locks");
-            found = locks.isEmpty()
-                    ? -1
-                    : locks.getJsonObject(0).getJsonArray("waiters").size();
-        } while (found < waiters);
+        Operation question = Operation.get("/v1/locks?prefix=" + name);
+        until(
+                name + " has " + waiters + " waiters",
+                () -> result(operator().execute(question)).json().at("/locks/0/waiters"),
+                queue -> queue.isArray() && queue.size() >= waiters);
     }
 
     /** This client, closed with the test. */

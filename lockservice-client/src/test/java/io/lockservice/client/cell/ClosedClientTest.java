@@ -1,10 +1,13 @@
 package io.lockservice.client.cell;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
@@ -39,8 +42,8 @@ class ClosedClientTest extends CellTest {
     @Test
     void objectsOfAClosedClientCanStillBeClosedAndRead() throws Exception {
         LockServiceClient client = client();
-        Session session = TestCell.await(client.openSession(SessionOptions.named("app")));
-        HeldLock lock = TestCell.await(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
+        Session session = result(client.openSession(SessionOptions.named("app")));
+        HeldLock lock = result(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
         LeaderLatch latch = LeaderLatch.of(client, "/ls/local/app/leader", ElectionOptions.named("app"));
         latch.start();
         latch.await(Duration.ofSeconds(60));
@@ -62,14 +65,14 @@ class ClosedClientTest extends CellTest {
         assertFalse(lock.isHeld());
         latch.close();
         client.close();
-        TestCell.await(session.close());
+        result(session.close());
         refusedAsClosed(() -> LeaderLatch.of(client, "/ls/local/app/leader", ElectionOptions.named("app"))
                 .start());
         refusedAsClosed(() -> GroupMembership.of(client, "/ls/local/app/group")
                 .keepJoined("one", Buffer.buffer(), SessionOptions.named("app"), joined -> {}));
         assertEquals(
                 "this client is closed",
-                TestCell.failure(IllegalStateException.class, client.openSession(SessionOptions.named("app")))
+                failure(IllegalStateException.class, client.openSession(SessionOptions.named("app")))
                         .getMessage());
     }
 
@@ -82,12 +85,13 @@ class ClosedClientTest extends CellTest {
     @Test
     void vertxMayBeClosedBeforeTheClient() {
         Vertx process = Vertx.vertx();
-        Session session = mortalSession(process);
-        LockServiceClient client = session.client();
+        LockServiceClient client =
+                LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(process));
+        Session session = cell.session(client, SessionOptions.named("app"));
         ThreadLock lock = ThreadLocks.with(client, SessionOptions.named("app")).lock(NAME);
         lock.lock();
         try {
-            TestCell.await(process.close());
+            result(process.close());
         } finally {
             lock.unlock();
         }
@@ -98,7 +102,7 @@ class ClosedClientTest extends CellTest {
         for (Future<?> call : calls) {
             assertEquals(
                     "this client is closed",
-                    TestCell.failure(IllegalStateException.class, call).getMessage());
+                    failure(IllegalStateException.class, call).getMessage());
         }
         client.close();
     }
@@ -107,12 +111,12 @@ class ClosedClientTest extends CellTest {
     @Test
     void anEarlierInterruptDoesNotEndTheWaitForTheCell() {
         LockServiceClient client = client();
-        Session session = TestCell.await(client.openSession(SessionOptions.named("app")));
-        TestCell.await(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
+        Session session = result(client.openSession(SessionOptions.named("app")));
+        result(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
         Thread.currentThread().interrupt();
         client.close();
         assertTrue(Thread.interrupted(), "it is for the caller");
-        TestCell.await(DistributedLock.of(session(12_000)).tryAcquireAsync(NAME, LockOptions.exclusive()));
+        result(DistributedLock.of(session(12_000)).tryAcquireAsync(NAME, LockOptions.exclusive()));
     }
 
     @Test
@@ -135,9 +139,9 @@ class ClosedClientTest extends CellTest {
         Session session = client.sessions().get(0);
         election.shutdown();
         Future<Void> closed = client.shutdown();
-        assertTrue(TestCell.await(election.currentLeader()).isPresent());
+        assertTrue(result(election.currentLeader()).isPresent());
         assertTrue(session.isSafe());
         flushed.countDown();
-        TestCell.await(closed);
+        result(closed);
     }
 }

@@ -1,5 +1,7 @@
 package io.lockservice.client.cell;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -96,7 +98,7 @@ final class ClosingTest extends CellTest {
                 locks.tryAcquireAsync(NAME, EXCLUSIVE).onComplete(next);
                 free.complete(null);
             });
-            HeldLock second = TestCell.await(next.future().timeout(9, TimeUnit.SECONDS));
+            HeldLock second = result(next.future().timeout(9, TimeUnit.SECONDS));
 
             DistributedLock others = DistributedLock.of(session(60_000));
             Future<HeldLock> third = vertx.executeBlocking(() -> {
@@ -104,7 +106,7 @@ final class ClosingTest extends CellTest {
                         return others.tryAcquireAsync(NAME, EXCLUSIVE);
                     })
                     .compose(tried -> tried);
-            assertTrue(TestCell.await(third).isHeld());
+            assertTrue(result(third).isHeld());
         } finally {
             vertx.close().await();
         }
@@ -127,7 +129,7 @@ final class ClosingTest extends CellTest {
                 .execute(() -> session.execute(Operation.get("/v1/cell")).onSuccess(ignored -> session.close()));
         try {
             Future<HeldLock> next = DistributedLock.of(session(60_000)).acquireAsync(NAME, EXCLUSIVE);
-            assertTrue(TestCell.await(next.timeout(30, TimeUnit.SECONDS)).isHeld());
+            assertTrue(result(next.timeout(30, TimeUnit.SECONDS)).isHeld());
         } finally {
             hang.complete(null);
         }
@@ -140,12 +142,10 @@ final class ClosingTest extends CellTest {
         List<Future<Long>> additions =
                 IntStream.range(0, 50).mapToObj(i -> counter.incrementAndGet()).toList();
         Future<Object> never = client.loop().call(() -> Promise.promise().future());
-        TestCell.await(Future.any(additions));
+        result(Future.any(additions));
         client.close();
         assertTrue(additions.stream().allMatch(Future::isComplete));
-        assertEquals(
-                "client-closed",
-                TestCell.failure(LockServiceException.class, never).code());
+        assertEquals("client-closed", failure(LockServiceException.class, never).code());
 
         long certain = additions.stream().filter(Future::succeeded).count();
         long inDoubt = additions.stream()
@@ -164,11 +164,11 @@ final class ClosingTest extends CellTest {
         LockRequest cancelled = locks.request(NAME, EXCLUSIVE);
         awaitWaiters(NAME, 1);
         cancelled.toCompletableFuture().cancel(true);
-        TestCell.failure(CancellationException.class, cancelled.held());
+        failure(CancellationException.class, cancelled.held());
 
         LockRequest late = locks.request(NAME, EXCLUSIVE);
         assertThrows(CompletionException.class, late.toCompletableFuture().orTimeout(1, TimeUnit.MILLISECONDS)::join);
-        TestCell.failure(CancellationException.class, late.held());
+        failure(CancellationException.class, late.held());
 
         theirs.close();
         HeldLock mine = locks.request(NAME, EXCLUSIVE).toCompletableFuture().join();

@@ -1,5 +1,6 @@
 package io.lockservice.client.cell;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -15,6 +16,7 @@ import io.lockservice.client.election.Leadership;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -30,13 +32,13 @@ class EmbeddedCellTest extends CellTest {
         DistributedLock locks = DistributedLock.of(session(12_000));
         long last = 0;
         for (int i = 0; i < 20; i++) {
-            HeldLock lock = TestCell.await(locks.acquireAsync("/ls/local/locks/n" + i % 3, EXCLUSIVE));
+            HeldLock lock = result(locks.acquireAsync("/ls/local/locks/n" + i % 3, EXCLUSIVE));
             assertTrue(lock.isHeld());
-            assertTrue(TestCell.await(lock.check()));
+            assertTrue(result(lock.check()));
             assertTrue(lock.token() > last);
             last = lock.token();
-            TestCell.await(lock.release());
-            assertFalse(TestCell.await(lock.check()));
+            result(lock.release());
+            assertFalse(result(lock.check()));
         }
     }
 
@@ -44,32 +46,33 @@ class EmbeddedCellTest extends CellTest {
     void aWaiterIsServedWhenTheHolderReleasesAndSeesWhoHoldsMeanwhile() {
         DistributedLock one = DistributedLock.of(session(12_000));
         DistributedLock two = DistributedLock.of(session(12_000));
-        HeldLock held = TestCell.await(one.acquireAsync("/ls/test/x", EXCLUSIVE.withNote("backup, host a")));
+        HeldLock held = result(one.acquireAsync("/ls/test/x", EXCLUSIVE.withNote("backup, host a")));
         AssertionError refused =
-                assertThrows(AssertionError.class, () -> TestCell.await(two.tryAcquireAsync("/ls/local/x", EXCLUSIVE)));
+                assertThrows(AssertionError.class, () -> result(two.tryAcquireAsync("/ls/local/x", EXCLUSIVE)));
         Throwable root =
                 refused.getCause() == null ? refused : refused.getCause().getCause();
         assertEquals(
                 "backup, host a",
                 assertInstanceOf(LockHeldException.class, root).holders().get(0).note());
         Future<HeldLock> waiting = two.acquireAsync("/ls/local/x", EXCLUSIVE);
-        TestCell.await(held.release());
-        assertTrue(TestCell.await(waiting).token() > held.token());
+        result(held.release());
+        assertTrue(result(waiting).token() > held.token());
     }
 
     @Test
+    @LockServiceTest
     void aWaitSurvivesTheLeadersStop() {
         DistributedLock one = DistributedLock.of(session(12_000));
         DistributedLock two = DistributedLock.of(session(12_000));
-        HeldLock held = TestCell.await(one.acquireAsync("/ls/local/x", EXCLUSIVE));
+        HeldLock held = result(one.acquireAsync("/ls/local/x", EXCLUSIVE));
         Future<HeldLock> waiting = two.acquireAsync("/ls/local/x", EXCLUSIVE);
-        cell.stop(leader());
-        assertTrue(TestCell.await(DistributedLock.of(session(12_000)).acquireAsync("/ls/local/y", EXCLUSIVE))
+        cell.stopLeader();
+        assertTrue(result(DistributedLock.of(session(12_000)).acquireAsync("/ls/local/y", EXCLUSIVE))
                 .isHeld());
         assertTrue(held.isHeld());
         assertFalse(waiting.isComplete());
-        TestCell.await(held.release());
-        assertTrue(TestCell.await(waiting).token() > held.token());
+        result(held.release());
+        assertTrue(result(waiting).token() > held.token());
     }
 
     @Test
@@ -79,10 +82,10 @@ class EmbeddedCellTest extends CellTest {
         long token = office.next();
         LeaderElection second = LeaderElection.candidate(client(), "/ls/local/leader", office, named("b"));
         assertEquals("b", named("b").note());
-        assertEquals("a", TestCell.await(second.currentLeader()).orElseThrow().note());
+        assertEquals("a", result(second.currentLeader()).orElseThrow().note());
         // A candidate that resigns queues again at once, and would win if the other one had not queued yet.
         awaitWaiters("/ls/local/leader", 1);
-        TestCell.await(first.resign());
+        result(first.resign());
         assertTrue(office.stopped.await(60, TimeUnit.SECONDS));
         assertTrue(office.next() > token);
         second.close();

@@ -1,5 +1,6 @@
 package io.lockservice.client.cell;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -23,6 +24,7 @@ import io.lockservice.client.node.EventType;
 import io.lockservice.client.node.Handle;
 import io.lockservice.client.node.Nodes;
 import io.lockservice.client.node.OpenOptions;
+import io.lockservice.client.testkit.LockServiceTest;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
@@ -39,15 +41,15 @@ class HandlesTest extends CellTest {
             OpenOptions.forModes(HandleMode.READ, HandleMode.WRITE, HandleMode.LOCK, HandleMode.CHANGE_ACL);
 
     private Session session() {
-        return TestCell.await(client().openSession(SessionOptions.named("test")));
+        return result(client().openSession(SessionOptions.named("test")));
     }
 
     private static <T> T done(Pending<T> pending) {
-        return TestCell.await(pending.future());
+        return result(pending.future());
     }
 
     private static String refusal(Pending<?> pending) {
-        Throwable failure = assertThrows(AssertionError.class, () -> TestCell.await(pending.future()));
+        Throwable failure = assertThrows(AssertionError.class, () -> result(pending.future()));
         while (failure.getCause() != null) {
             failure = failure.getCause();
         }
@@ -105,7 +107,7 @@ class HandlesTest extends CellTest {
         assertEquals("no-such-node", refusal(handle.getContentsAndStat()));
         assertEquals("no-such-node", refusal(handle.setContents(bytes("3"))));
         assertEquals("no-such-node", refusal(handle.acquireAsync(LockOptions.exclusive())));
-        TestCell.await(handle.close());
+        result(handle.close());
         assertEquals("handle-closed", refusal(handle.getStat()));
     }
 
@@ -150,15 +152,15 @@ class HandlesTest extends CellTest {
         assertTrue(next.token() > held.token());
         assertEquals("sequencer-invalid", refusal(a.setContents(bytes("late"))));
         assertFalse(done(b.checkSequencer(sequencer)));
-        assertTrue(TestCell.await(next.check()));
+        assertTrue(result(next.check()));
         assertEquals("fenced", done(b.getContentsAndStat()).text());
     }
 
     @Test
     void eventsComeWithoutDelay() throws InterruptedException {
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
-        Session watcher = TestCell.await(
-                client().openSession(SessionOptions.named("watcher").withLeaseMs(60_000)));
+        Session watcher =
+                result(client().openSession(SessionOptions.named("watcher").withLeaseMs(60_000)));
         Nodes writer = Nodes.of(session());
         done(writer.makeDirectories("/ls/local/dir"));
         done(Handle.open(
@@ -185,13 +187,14 @@ class HandlesTest extends CellTest {
         Session two = session();
         done(Handle.open(one, NAME, ALL.creating(OpenOptions.Creation.ephemeralFile(bytes("1")))));
         Handle other = done(Handle.open(two, NAME, OpenOptions.reading()));
-        TestCell.await(one.close());
+        result(one.close());
         assertTrue(done(other.getStat()).ephemeral());
-        TestCell.await(other.close());
+        result(other.close());
         assertEquals("no-such-node", refusal(Nodes.of(two).getStat(NAME)));
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void anAclChangeCanRequireAGeneration() {
         Handle handle = done(Handle.open(session(), NAME, ALL.creating(OpenOptions.Creation.file(bytes("1")))));
         Acl before = done(handle.getAcl());

@@ -1,5 +1,7 @@
 package io.lockservice.client.cell;
 
+import static io.lockservice.process.Waiting.result;
+
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
@@ -26,7 +28,7 @@ public final class Registrar {
     public void add(String id, int port, JsonObject more) {
         Session session = cell.session(client, SessionOptions.named(id));
         sessions.put(id, session);
-        TestCell.await(session.execute(Operation.put(Paths.instance("web", id))
+        result(session.execute(Operation.put(Paths.instance("web", id))
                 .json(JsonObject.of("address", "127.0.0.1", "port", port).mergeIn(more))));
     }
 
@@ -48,6 +50,6 @@ public final class Registrar {
     }
 
     private void send(Operation operation) {
-        TestCell.await(client.execute(operation));
+        result(client.execute(operation));
     }
 }

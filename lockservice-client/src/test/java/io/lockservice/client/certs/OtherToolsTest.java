@@ -1,5 +1,6 @@
 package io.lockservice.client.certs;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.credentials.SecureReplica;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.tls.ReplicaTls;
@@ -26,6 +26,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
@@ -48,6 +50,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OtherToolsTest {
     private static final byte[] KEY_IDENTIFIER = {1, 2, 3, 4, 5};
     private static final Duration DAY = Duration.ofDays(1);
+
+    /** The tests share a key of each type, because an RSA key takes seconds to make. */
+    private static final Map<String, KeyPair> KEYS = new ConcurrentHashMap<>();
 
     @TempDir
     Path directory = Path.of("");
@@ -113,13 +118,13 @@ class OtherToolsTest {
                     .certificate(files().certificate("replica-1"), files().key("replica-1")))) {
                 assertEquals(
                         "CN=replica-1",
-                        TestCell.await(client.execute(Operation.get("/v1/cell")))
+                        result(client.execute(Operation.get("/v1/cell")))
                                 .json()
                                 .path("client")
                                 .asText());
             }
         } finally {
-            TestCell.await(vertx.close());
+            result(vertx.close());
         }
     }
 
@@ -135,7 +140,7 @@ class OtherToolsTest {
         if (type.startsWith("RSA")) {
             generator.initialize(2_048);
         }
-        return generator.generateKeyPair();
+        return KEYS.computeIfAbsent(type, first -> generator.generateKeyPair());
     }
 
     private void writeAuthority(KeyPair keys, KeyPair signer, String signature, String label) throws Exception {

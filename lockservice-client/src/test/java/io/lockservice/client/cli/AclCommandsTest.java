@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.local.LocalCell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,16 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class AclCommandsTest {
     private final Path directory;
-    private TokenCell cell;
+    private LocalCell cell;
 
     AclCommandsTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        cell = new TokenCell(directory, 1);
+        cell = new LocalCell(directory, 1, Tokens.settings(directory));
     }
 
     @BeforeEach
-    void start() {
-        cell.start(1);
+    void start() throws Exception {
+        cell.started();
     }
 
     @AfterEach
@@ -45,11 +45,11 @@ class AclCommandsTest {
     }
 
     private Ran as(String principal, String line) {
-        return Ran.with(cell.environment(principal), "", line.split(" "));
+        return Ran.with(Tokens.environment(cell.urls(), principal), "", line.split(" "));
     }
 
     private Caller caller(String principal) {
-        return new Caller(cell.url(1), principal);
+        return new Caller(cell.replica(1).url(), principal);
     }
 
     private String acls(String name) {
@@ -69,7 +69,8 @@ class AclCommandsTest {
                 "the ACL a lists a-web, x, y, a-batch\n",
                 run("acl add a a-batch a-web").done().out());
         run("acl remove a a-batch a-wbe").failed(1, "nothing was removed: the ACL a does not list 'a-wbe'");
-        Ran.with(cell.environment("operator"), "", "acl", "remove", "a", "x, y").done();
+        Ran.with(Tokens.environment(cell.urls(), "operator"), "", "acl", "remove", "a", "x, y")
+                .done();
         assertEquals("a-web\na-batch\n", run("cat /ls/local/acl/a").done().out());
         run("acl remove b b-api").failed(1, "It has no file");
         as("b-api", "acl add a b-api").failed(1, "permission-denied");
@@ -171,17 +172,18 @@ class AclCommandsTest {
     @Test
     void theCheckFindsCallersWithoutAProofAtEveryReplicaAndSaysWhichIsDown() throws Exception {
         cell.close();
-        cell = new TokenCell(directory.resolve("open"), 3);
-        cell.letInWithoutProof(true);
-        cell.start(1, 2, 3);
-        new Caller(cell.url(1), null).must("GET", "/health/live", "", "");
-        new Caller(cell.url(2), null).must("GET", "/v1/cell", "", "");
+        Path open = directory.resolve("open");
+        cell = new LocalCell(open, 3, Tokens.settings(open).replace("tokens.txt", "tokens.txt, mode: open"));
+        cell.checkWith(LocalCell.tokenOf("operator"));
+        cell.started();
+        new Caller(cell.replica(1).url(), null).must("GET", "/health/live", "", "");
+        new Caller(cell.replica(2).url(), null).must("GET", "/v1/cell", "", "");
         // Opening the channel is a request too.
-        try (Caller onChannel = new Caller(cell.url(3), null)) {
+        try (Caller onChannel = new Caller(cell.replica(3).url(), null)) {
             onChannel.sendOnChannel(new Caller.Request("GET", "/v1/whoami", "", ""));
         }
-        Map<String, String> knowsOne =
-                Map.of("LOCKSERVICE_CELL", cell.url(1), "LOCKSERVICE_BEARER_TOKEN", TokenCell.token("operator"));
+        Map<String, String> knowsOne = Map.of(
+                "LOCKSERVICE_CELL", cell.replica(1).url(), "LOCKSERVICE_BEARER_TOKEN", LocalCell.tokenOf("operator"));
         JsonNode check = Ran.with(knowsOne, "", "acl", "check", "--json").json();
         Map<Integer, Integer> requests = new TreeMap<>();
         for (JsonNode caller : check.path("withoutProof")) {
@@ -194,21 +196,27 @@ class AclCommandsTest {
                 List.of("open", "without-proof", "without-proof"),
                 check.path("warnings").findValuesAsText("code"));
 
+        String third = cell.replica(3).url();
         cell.stop(3);
         Ran ran = run("acl check");
         assertEquals(4, ran.status(), ran::toString);
         assertTrue(ran.out().matches("(?s).*\n127.0.0.1 +2 +1 .* ago +Java-http-client.*"), ran::out);
-        assertTrue(ran.out().contains("replica 3 are unknown, because " + cell.url(3) + " does not answer"), ran::out);
+        assertTrue(ran.out().contains("replica 3 are unknown, because " + third + " does not answer"), ran::out);
     }
 
     @Test
     void theCheckFindsAReplicaThatHasMissedARevocation() throws Exception {
         cell.close();
-        cell = new TokenCell(directory.resolve("three"), 3);
-        cell.start(1, 2, 3);
+        Path three = directory.resolve("three");
+        cell = new LocalCell(three, 3, Tokens.settings(three));
+        cell.checkWith(LocalCell.tokenOf("operator"));
+        cell.started();
         assertEquals(0, run("acl check").status());
         cell.stop(3);
-        cell.startWithoutTokenOf("b-api", 3);
+        LocalCell.writeTokens(three.resolve("fewer"), "operator", "a-web", "a-batch");
+        cell.configure("security: {tokens: fewer/tokens.txt}\njournal: {segmentBytes: 16777216}");
+        cell.start(3);
+        cell.awaitReady(1, 2, 3);
         Ran ran = run("acl check");
         assertEquals(4, ran.status(), ran::toString);
         assertTrue(ran.out().contains("security.tokens differs between the replicas [1, 2] and [3]"), ran::out);

@@ -2,7 +2,7 @@ package io.lockservice.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.local.LocalCell;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Makes single requests to one replica of a {@link TokenCell}. The Java client would hide statuses, and choose the way itself. */
+/** Makes single requests to one replica of a cell with {@link Tokens}. The Java client would hide statuses, and choose the way itself. */
 final class Caller implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -51,7 +51,7 @@ final class Caller implements AutoCloseable {
     /** @param principal null for a caller without a proof */
     Caller(String url, @Nullable String principal) {
         this.url = url;
-        this.proof = principal == null ? Map.of() : Map.of("Authorization", "Bearer " + TokenCell.token(principal));
+        this.proof = principal == null ? Map.of() : Map.of("Authorization", "Bearer " + LocalCell.tokenOf(principal));
     }
 
     Reply send(Request request) throws IOException, InterruptedException {

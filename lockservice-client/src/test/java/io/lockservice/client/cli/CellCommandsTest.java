@@ -1,5 +1,7 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,12 +12,11 @@ import io.lockservice.api.StaticToken;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.internal.MachineName;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
-import io.lockservice.process.Backoff;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServer;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@LockServiceTest
 class CellCommandsTest extends CommandTest {
     @Test
     void theStatusShowsTheNewLeaderAfterAMove() {
@@ -58,10 +60,10 @@ class CellCommandsTest extends CommandTest {
                 {"address":"127.0.0.1","port":1,"check":{"http":"/","intervalMs":500,"headerNames":["A"]}}""";
         Ran.of(cell.urls(), withoutItsHeaders, "put", "--parents", "/ls/local/services/unchecked/a")
                 .done();
-        Backoff backoff = new Backoff();
-        while (!run("status").done().out().contains("checks    no replica can check 1 instance,")) {
-            backoff.pause();
-        }
+        until(
+                "the status warns",
+                () -> run("status").done().out(),
+                out -> out.contains("checks    no replica can check 1 instance,"));
         run("rm", "-r", "/ls/local/services/unchecked").done();
     }
 
@@ -88,6 +90,7 @@ class CellCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest
     void replicasAreAddedAndRemoved() {
         assertEquals(
                 3,
@@ -111,11 +114,8 @@ class CellCommandsTest extends CommandTest {
 
     /** A new leader, for example after another test, first completes what its predecessor has started. */
     private void oneChangeAtATime(String... arguments) {
-        Ran ran = run(arguments);
-        for (int i = 0; i < 100 && ran.err().contains("change-in-progress"); i++) {
-            ran = run(arguments);
-        }
-        ran.done();
+        until("the last change is over", () -> run(arguments), ran -> !ran.err().contains("change-in-progress"))
+                .done();
     }
 
     @Test
@@ -167,7 +167,7 @@ class CellCommandsTest extends CommandTest {
         Path file = Files.writeString(directory.resolve("cell.checkpoint"), "an older one");
         Vertx vertx = Vertx.vertx();
         try {
-            NetServer proxy = TestCell.await(vertx.createNetServer()
+            NetServer proxy = result(vertx.createNetServer()
                     .connectHandler(connection -> connection.handler(
                             request -> connection.end(Buffer.buffer("HTTP/1.0 200 OK\r\nLockservice-Replica: 1\r\n"
                                     + "Content-Type: application/octet-stream\r\n\r\nhalf"))))
@@ -175,7 +175,7 @@ class CellCommandsTest extends CommandTest {
             run("--timeout", "1", "--cell", "http://127.0.0.1:" + proxy.actualPort(), "backup", file.toString())
                     .failedAfterWaiting(3, "truncates their bodies");
         } finally {
-            TestCell.await(vertx.close());
+            result(vertx.close());
         }
         assertEquals("an older one", Files.readString(file));
     }
@@ -183,8 +183,8 @@ class CellCommandsTest extends CommandTest {
     @Test
     void locksAndSessionsAreListedAndReleasedByForce() {
         try (LockServiceClient client = LockServiceClient.connect(cell.urls())) {
-            Session session = TestCell.await(client.openSession(SessionOptions.named("nightly")));
-            HeldLock lock = TestCell.await(DistributedLock.of(session)
+            Session session = result(client.openSession(SessionOptions.named("nightly")));
+            HeldLock lock = result(DistributedLock.of(session)
                     .acquireAsync("/ls/local/job", LockOptions.exclusive().withNote("on host a")));
             String locks = run("locks").done().out();
             assertTrue(locks.contains("/ls/test/job  exclusive  " + lock.token()), locks);
@@ -204,7 +204,7 @@ class CellCommandsTest extends CommandTest {
                     "released; it was held by nightly with token " + lock.token() + " at " + MachineName.get()
                             + " (127.0.0.1)\n",
                     released);
-            assertFalse(TestCell.await(lock.check()));
+            assertFalse(result(lock.check()));
             run("lock", "/ls/local/job", "--wait", "0", "--", "true").done();
             assertEquals(0, run("locks", "--json").done().json().path("locks").size());
             run("release", "--force", "/ls/local/job").failed(1, "no-such-node");

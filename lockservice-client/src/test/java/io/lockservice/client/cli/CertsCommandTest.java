@@ -1,12 +1,12 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.StaticToken;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.credentials.SecureReplica;
 import io.lockservice.text.SavedText;
@@ -142,7 +142,7 @@ class CertsCommandTest {
             untrusted[5] = "/ls/local/x";
             Ran.with(Map.of(), "", untrusted).failed(3, "no secure connection to the cell. Check --authority");
         } finally {
-            TestCell.await(vertx.close());
+            result(vertx.close());
         }
     }
 }

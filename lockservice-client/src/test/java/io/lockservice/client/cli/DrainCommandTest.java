@@ -1,13 +1,14 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
-import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.local.LocalCell;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class DrainCommandTest extends CommandTest {
     private Registration register(String service, String id, String address) {
         Registration registration = NameRegistry.of(client(), id).register(service, id, Instance.at(address, 80));
-        TestCell.await(registration.registered());
+        result(registration.registered());
         return registration;
     }
 
@@ -42,8 +43,8 @@ class DrainCommandTest extends CommandTest {
         assertTrue(again.err().contains("web/1 was drained before"), again::toString);
         assertEquals("host.example.org:80\n", line("resolve web").done().out());
 
-        TestCell.await(gone.deregister());
-        TestCell.await(moved.update(Instance.at("10.0.0.1", 80)));
+        result(gone.deregister());
+        result(moved.update(Instance.at("10.0.0.1", 80)));
         line("drain web 2").done();
         assertEquals(
                 List.of("db/1", "web/1"), names(line("drain --undo " + machine).done()));
@@ -54,6 +55,7 @@ class DrainCommandTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void anIdIsDrainedBeforeItRegisters() {
         line("drain web 1").failed(1, "--absent");
         line("services web 1").failed(1, "web has no instance 1");
@@ -79,7 +81,7 @@ class DrainCommandTest extends CommandTest {
     @Tag("slow")
     void aThousandInstancesHaveALineEach() {
         NameRegistry registry = NameRegistry.of(client(), "many");
-        TestCell.await(Future.all(IntStream.range(0, 1_000)
+        result(Future.all(IntStream.range(0, 1_000)
                 .mapToObj(i -> registry.register("web", "i" + i, Instance.at("10.0.0.1", i + 1))
                         .registered())
                 .toList()));
@@ -90,10 +92,10 @@ class DrainCommandTest extends CommandTest {
 
     @Test
     void aTeamGoesOnAfterARefusal() throws Exception {
-        try (TokenCell secured = new TokenCell(directory, 1)) {
-            secured.start(1);
-            Lines operator = line -> Ran.with(secured.environment("operator"), "", (line + " --timeout 60").split(" "));
-            Lines team = line -> Ran.with(secured.environment("a-web"), "", line.split(" "));
+        try (LocalCell secured = new LocalCell(directory, 1, Tokens.settings(directory)).started()) {
+            Lines operator = line ->
+                    Ran.with(Tokens.environment(secured.urls(), "operator"), "", (line + " --timeout 60").split(" "));
+            Lines team = line -> Ran.with(Tokens.environment(secured.urls(), "a-web"), "", line.split(" "));
             operator.run("acl add a a-web").succeeded();
             operator.run("acl add nobody").succeeded();
             operator.run("acl rule --all nobody /ls/local/services").succeeded();

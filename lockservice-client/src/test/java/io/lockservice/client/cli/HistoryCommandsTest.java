@@ -11,7 +11,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
-import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.local.LocalCell;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -179,10 +179,9 @@ class HistoryCommandsTest {
     }
 
     @Test
-    void aReaderSeesDifferencesButUndoesNothing(@TempDir Path directory) throws IOException {
-        try (TokenCell secured = new TokenCell(directory, 1)) {
-            secured.start(1);
-            Map<String, String> operator = secured.environment("operator");
+    void aReaderSeesDifferencesButUndoesNothing(@TempDir Path directory) throws Exception {
+        try (LocalCell secured = new LocalCell(directory, 1, Tokens.settings(directory)).started()) {
+            Map<String, String> operator = Tokens.environment(secured.urls(), "operator");
             Ran.with(operator, "", words("acl add readers a-web")).succeeded();
             Ran.with(operator, "", words("acl add writers b-api")).succeeded();
             Ran.with(operator, "", words("acl rule --read readers --write writers /ls/local/config"))
@@ -191,7 +190,7 @@ class HistoryCommandsTest {
                     .json();
             Ran.with(operator, "new", words("put /ls/local/config/a")).succeeded();
 
-            Map<String, String> reader = secured.environment("a-web");
+            Map<String, String> reader = Tokens.environment(secured.urls(), "a-web");
             Ran diff = Ran.with(reader, "", words("diff /ls/local/config --from " + old.path("modifiedRevision")));
             assertTrue(diff.succeeded().out().contains("-old"), diff::toString);
             Ran.with(reader, "", words("rollback /ls/local/config --to " + old.path("modifiedRevision")))

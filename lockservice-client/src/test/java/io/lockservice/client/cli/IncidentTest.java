@@ -1,6 +1,7 @@
 package io.lockservice.client.cli;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -138,10 +139,11 @@ class IncidentTest {
         int left = cell.leader();
         String[] url = {cell.urls()[left - 1]};
         cell.replicas().stream().filter(id -> id != left).forEach(cell::kill);
-        // Each of these requests waits for a leader, so the loop does not spin.
-        while (!get(left, Paths.CELL + "?consistency=stale").path("leader").isNull()) {
-            get(left, Paths.lock(LOCK), "Lockservice-Timeout-Ms", "200");
-        }
+        until(
+                "the last replica knows no leader",
+                () -> get(left, Paths.CELL + "?consistency=stale")
+                        .path("leader")
+                        .isNull());
         assertTrue(get(left, Paths.LOCKS, "Lockservice-Timeout-Ms", "1")
                 .path("detail")
                 .asText()

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Programs;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(1_200)
 @Tag("slow")
+@LockServiceTest
 class LargeTreeIT extends CellTest {
     private static final int FILES = Integer.getInteger("tree.files", 20_000);
     private static final Pattern REQUESTS = Pattern.compile("(?m)^lockservice_http_requests_seconds_count\\S* (\\S+)");

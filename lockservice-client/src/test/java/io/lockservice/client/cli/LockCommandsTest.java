@@ -1,21 +1,23 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
 import static io.lockservice.process.Capability.LINUX;
 import static io.lockservice.process.Capability.SETSID;
 import static io.lockservice.process.Capability.SHELL;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.coordination.DistributedSemaphore;
 import io.lockservice.client.coordination.PermitOptions;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,10 +55,11 @@ class LockCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void aLockDelayIsWaitedForLikeAHolder() {
         Session gone = session(12_000);
         held(gone, LockOptions.exclusive().withLockDelayMs(60_000));
-        cell.kit().expire(gone);
+        cell.expire(gone);
         run("lock", "--wait", "0", "-E", "75", NAME, "--", "true").failed(75, "lock-delayed");
         run("lock", "--wait", "0.1", "-E", "75", NAME, "--", "true").failedAfterWaiting(75, "waiting for " + NAME);
     }
@@ -79,13 +82,13 @@ class LockCommandsTest extends CommandTest {
         Path got = directory.resolve("got");
         String script = "echo $LOCKSERVICE_LOCK $LOCKSERVICE_TOKEN >> " + got + "; exec sleep 600";
         DistributedSemaphore java = DistributedSemaphore.of(session(12_000), NAME, 2);
-        HeldLock first = TestCell.await(java.acquireAsync(PermitOptions.defaults()));
+        HeldLock first = result(java.acquireAsync(PermitOptions.defaults()));
         run("lock", "--permits", "3", "-E", "75", NAME + "/", "--", "true").failed(1, "has 2 permits, not 3");
 
         try (Running second = start("lock", "--permits", "2", NAME, "--", "sh", "-c", script)) {
             String[] permit = second.awaitLines(got, 1).get(0).split(" ", -1);
             assertTrue(permit[0].contains("/job/slots/") && Long.parseLong(permit[1]) > first.token(), permit[0]);
-            TestCell.failure(LockHeldException.class, java.tryAcquireAsync(PermitOptions.defaults()));
+            failure(LockHeldException.class, java.tryAcquireAsync(PermitOptions.defaults()));
             run("lock", "--permits", "2", "--wait", "0", "-E", "75", NAME, "--", "true")
                     .failed(75, "held by");
 
@@ -96,14 +99,15 @@ class LockCommandsTest extends CommandTest {
                 assertEquals(7, third.status());
             }
         }
-        assertEquals(1, TestCell.await(java.availablePermits()));
+        assertEquals(1, result(java.availablePermits()));
     }
 
     /** The given replica may be gone by the time that an elected command starts again. */
     @Test
+    @LockServiceTest
     void theCommandGetsTheAddressOfALeaderThatWasNotGiven() throws Exception {
         Path got = directory.resolve("got");
-        int leader = cell.kit().leader();
+        int leader = cell.leader();
         String follower = cell.urls()[leader % 3];
         String both = follower + "," + cell.urls()[leader - 1];
         String script =
@@ -120,7 +124,7 @@ class LockCommandsTest extends CommandTest {
             lock.awaitLines(begun, 1);
             assertEquals(
                     "sh",
-                    TestCell.await(LeaderElection.currentLeader(client(), NAME))
+                    result(LeaderElection.currentLeader(client(), NAME))
                             .orElseThrow()
                             .note());
         }
@@ -150,7 +154,7 @@ class LockCommandsTest extends CommandTest {
             var next = DistributedLock.of(session(12_000)).acquireAsync(NAME, LockOptions.exclusive());
             awaitWaiters(NAME, 1);
             run("release", "--force", NAME).done();
-            TestCell.await(next);
+            result(next);
             elect.awaitNote("waiting for " + NAME);
             assertEquals(List.of(), Running.alive(left));
         }
@@ -171,23 +175,24 @@ class LockCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void aCandidateWaitsForACellThatIsNotThereYet() throws Exception {
         Path led = directory.resolve("led");
-        cell.kit().replicas().forEach(cell.kit()::stop);
+        cell.replicas().forEach(cell::stop);
         try (Running elect = start("elect", "--timeout", "1", NAME, "--", "sh", "-c", "echo $$ > " + led)) {
             elect.awaitNote("lockctl is still a candidate");
-            cell.kit().repair();
+            cell.repair();
             elect.awaitLines(led, 1);
             assertTrue(elect.err().startsWith("lockctl: no replica of the cell answers"), elect::err);
         }
     }
 
     private void end(String session) {
-        TestCell.await(client().execute(Operation.delete("/v1/sessions/" + session)));
+        result(client().execute(Operation.delete("/v1/sessions/" + session)));
     }
 
     private static HeldLock held(Session session, LockOptions how) {
-        return TestCell.await(DistributedLock.of(session).acquireAsync(NAME, how));
+        return result(DistributedLock.of(session).acquireAsync(NAME, how));
     }
 
     private Running start(String... arguments) {

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.testkit.ClientNetwork;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(180)
 @Tag("long")
+@LockServiceTest(replicas = 1, cellPerTest = true)
 class LockctlJarIT extends CellTest {
     private static final Path JAR = Path.of("target", "lockctl.jar");
 
@@ -93,6 +96,13 @@ class LockctlJarIT extends CellTest {
         return process.waitFor();
     }
 
+    private void awaitInstance(Process registrar, String status) {
+        until("an instance is " + status, () -> {
+            assertTrue(registrar.isAlive());
+            return here("resolve", "web", "--status", status).status() == 0;
+        });
+    }
+
     private Ran here(String... arguments) {
         return Ran.of(cell.urls(), "", arguments);
     }
@@ -110,7 +120,7 @@ class LockctlJarIT extends CellTest {
 
     @Test
     void aLeaderThatIsToldToStopWaitsForItsSlowRelease() throws Exception {
-        ClientNetwork slow = cell.kit().network("slow");
+        ClientNetwork slow = cell.network("slow");
         String name = "/ls/local/slowly-released";
         Process leader = jar(
                 "elect",
@@ -308,9 +318,7 @@ class LockctlJarIT extends CellTest {
             begun |= line.equals("begun");
             grandchild = line.matches("\\d+") ? Long.parseLong(line) : grandchild;
         }
-        for (String url : cell.urls()) {
-            cell.stop(url);
-        }
+        cell.replicas().forEach(cell::stop);
         line(lines, "may be lost, so the command was stopped; its exit status is 137");
         assertEquals(List.of(), Running.alive(List.of(Long.toString(grandchild))));
         assertEquals(137, process.waitFor());
@@ -355,9 +363,7 @@ class LockctlJarIT extends CellTest {
                 "trap 'java -jar " + JAR + " resolve web; exit 5' TERM; echo begun; while :; do sleep 0.1; done");
         BufferedReader lines = lines(process);
         assertEquals("begun", lines.readLine());
-        while (here("resolve", "web").status() != 0) {
-            assertTrue(process.isAlive());
-        }
+        awaitInstance(process, "up");
         process.toHandle().destroy();
         line(lines, "there is no instance of web");
         assertEquals(143, process.waitFor());
@@ -382,13 +388,9 @@ class LockctlJarIT extends CellTest {
                 "sh",
                 "-c",
                 "while [ ! -e " + stop + " ]; do sleep 0.1; done; echo finished");
-        while (here("resolve", "web").status() != 0) {
-            assertTrue(process.isAlive());
-        }
+        awaitInstance(process, "up");
         process.toHandle().destroy();
-        while (here("resolve", "web", "--status", "draining").status() != 0) {
-            assertTrue(process.isAlive());
-        }
+        awaitInstance(process, "draining");
         Files.createFile(stop);
         line(lines(process), "finished");
         assertEquals(143, process.waitFor());

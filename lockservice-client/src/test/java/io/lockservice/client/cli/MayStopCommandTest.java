@@ -1,11 +1,11 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.testkit.TokenCell;
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -21,15 +21,11 @@ class MayStopCommandTest {
         return Ran.of(cell.urls(), "", line.split(" "));
     }
 
-    private static Ran run(TokenCell cell, String line) {
-        return Ran.with(cell.environment("operator"), "", line.split(" "));
-    }
-
-    private static void awaitStatus(CellProcesses cell, String options, String pattern) throws InterruptedException {
-        Backoff backoff = new Backoff();
-        while (!run(cell, "status" + options).out().matches("(?s).*" + pattern + ".*")) {
-            backoff.pause();
-        }
+    private static void awaitStatus(CellProcesses cell, String options, String pattern) {
+        until(
+                "the status has " + pattern,
+                () -> run(cell, "status" + options).out(),
+                out -> out.matches("(?s).*" + pattern + ".*"));
     }
 
     @Test
@@ -66,10 +62,13 @@ class MayStopCommandTest {
     @Test
     @Tag("releases")
     void replicasOfThePreviousReleaseAreJudgedToo(@TempDir Path directory) throws Exception {
-        try (TokenCell cell = new TokenCell(directory, 3)) {
-            cell.startReleased(1, 2, 3);
+        try (CellProcesses cell = new CellProcesses(directory)) {
+            cell.useRelease(Release.of(6));
+            cell.startAll();
             run(cell, "may-stop 3 --wait 2m").succeeded();
-            cell.stop(3);
+            cell.signal(3, "TERM");
+            cell.awaitExit(3);
+            cell.useCurrent();
             assertEquals(1, run(cell, "may-stop 2").status());
             cell.start(3);
             run(cell, "may-stop 2 --wait 2m").succeeded();

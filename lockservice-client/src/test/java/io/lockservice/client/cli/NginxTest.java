@@ -1,11 +1,13 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.lockservice.client.cell.Registrar;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.server.FreePorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -48,7 +50,7 @@ final class NginxTest extends CommandTest {
 
     @BeforeEach
     void start() throws Exception {
-        registrar = new Registrar(cell.kit());
+        registrar = new Registrar(cell);
         Path conf = Files.createDirectory(directory.resolve("conf.d"));
         StringBuilder paths = new StringBuilder();
         Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
@@ -73,9 +75,10 @@ final class NginxTest extends CommandTest {
                 .replace("-- nginx", "-- " + ownNginx)
                 .replace("web.mustache", template.toString())
                 .replace("/etc/nginx/conf.d", conf.toString());
-        while (workers().isEmpty()) {
+        until("nginx has workers", () -> {
             assertTrue(nginx.isAlive(), Files.readString(directory.resolve("nginx.out")));
-        }
+            return !workers().isEmpty();
+        });
         reloaded(() -> render = new Running(cell.urls(), line.split(" ")));
     }
 
@@ -92,26 +95,27 @@ final class NginxTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest
     void nginxFollowsInstancesThatComeFailDrainAndGoWhileTheLeaderIsKilled() throws Exception {
         assertEquals(Map.of("502", 4), answers(4));
         reloaded(() -> add("a", 1));
         reloaded(() -> add("b", 3));
         assertEquals(Map.of("a", 2, "b", 6), answers(8));
 
-        cell.kit().killLeader();
+        cell.killLeader();
         reloaded(() -> add("c", 1));
         assertEquals(Map.of("a", 1, "b", 3, "c", 1), answers(5));
-        cell.kit().repair();
+        cell.repair();
 
         reloaded(() -> {
             server("b").stop(0);
-            cell.kit().killLeader();
+            cell.killLeader();
             registrar.expire("b");
         });
         assertEquals(Map.of("a", 2, "c", 2), answers(4));
-        cell.kit().repair();
+        cell.repair();
 
-        cell.kit().killLeader();
+        cell.killLeader();
         reloaded(() -> registrar.drain("a"));
         assertEquals(Map.of("c", 4), answers(4));
         reloaded(() -> registrar.remove("c"));
@@ -121,6 +125,7 @@ final class NginxTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest
     void aRollingRestartOfTenInstancesLosesNoRequest() throws Exception {
         for (int i = 0; i < 10; i++) {
             String id = "web-" + i;
@@ -142,7 +147,7 @@ final class NginxTest extends CommandTest {
             for (int i = 0; i < 10; i++) {
                 String id = "web-" + i;
                 if (i == 5) {
-                    cell.kit().killLeader();
+                    cell.killLeader();
                 }
                 reloaded(() -> registrar.drain(id));
                 server(id).stop(0);

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -8,9 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
-import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.cell.Revisions;
 import io.lockservice.client.cli.shell.Console;
-import io.lockservice.client.testkit.CellWithoutVolume;
+import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.local.LocalCell;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -125,13 +127,14 @@ class NodeCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void listsAndEventsSayWhenAndByWhom() {
         String time = put("x", "put", "--json", "/ls/local/f")
                 .done()
                 .json()
                 .path("modifiedAt")
                 .asText();
-        TestCell.await(session(60_000).execute(Operation.put("/v1/locks/ls/local/f")));
+        result(session(60_000).execute(Operation.put("/v1/locks/ls/local/f")));
 
         assertLinesMatch(
                 List.of("LENGTH  VERSION  CHANGED  MODIFIED +BY +NAME", "1 .*  " + time + "  anonymous  f"),
@@ -149,6 +152,7 @@ class NodeCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void eventsSinceARevisionArePrinted() {
         put("x", "put", "-p", "/ls/local/w/f").done();
         run("rm", "/ls/local/w/f").done();
@@ -162,6 +166,7 @@ class NodeCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest
     void aWatchContinuesAtAnotherReplicaWithoutAGap() throws Exception {
         put("x", "put", "-p", "/ls/local/w/a").done();
         PipedOutputStream out = new PipedOutputStream();
@@ -171,7 +176,7 @@ class NodeCommandsTest extends CommandTest {
                 () -> Ran.statusOf(console(out), "watch", "/ls/local/w", "--since", "0", "--count", "4"));
         assertTrue(lines.readLine().contains("node-created     /ls/test/w"));
         assertTrue(lines.readLine().contains("node-created     /ls/test/w/a"));
-        cell.stop(cell.urls()[0]);
+        cell.stop(1);
         put("y", "put", "/ls/local/w/b").done();
         put("z", "put", "/ls/local/w/a").done();
         assertTrue(lines.readLine().contains("node-created     /ls/test/w/b"));
@@ -186,16 +191,17 @@ class NodeCommandsTest extends CommandTest {
         PipedOutputStream out = new PipedOutputStream();
         BufferedReader lines =
                 new BufferedReader(new InputStreamReader(new PipedInputStream(out), StandardCharsets.UTF_8));
-        try (CellWithoutVolume other = new CellWithoutVolume();
-                LockServiceClient writer = LockServiceClient.connect(other.url())) {
-            other.grow(writer, 20);
-            CompletableFuture<Integer> watch = CompletableFuture.supplyAsync(() ->
-                    Ran.statusOf(console(out, other.url()), "watch", "/ls/local", "--since", "0", "--count", "22"));
+        try (LocalCell other = new LocalCell(directory, 1, "").started();
+                LockServiceClient writer =
+                        LockServiceClient.connect(other.replica(1).url())) {
+            Revisions.grow(writer, 20);
+            CompletableFuture<Integer> watch = CompletableFuture.supplyAsync(() -> Ran.statusOf(
+                    console(out, other.replica(1).url()), "watch", "/ls/local", "--since", "0", "--count", "22"));
             for (int i = 0; i < 20; i++) {
                 assertTrue(lines.readLine().contains("/ls/test/grown"));
             }
-            other.beginAnew();
-            other.grow(writer, grown);
+            Revisions.beginAnew(other);
+            Revisions.grow(writer, grown);
             assertTrue(lines.readLine().contains("node-created     /ls/test/grown"));
             assertTrue(lines.readLine().contains("content-changed  /ls/test/grown"));
             assertEquals(0, watch.get(60, TimeUnit.SECONDS));

@@ -1,6 +1,7 @@
 package io.lockservice.client.cli;
 
 import static io.lockservice.process.Capability.SHELL;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -90,7 +91,7 @@ final class RenderCommandTest extends CommandTest {
         try (LockServiceClient client = LockServiceClient.connect(ClientOptions.of(cell.urls()))) {
             NameRegistry registry = NameRegistry.of(client, "reader");
             Future<?> both = registry.resolveAll(List.of("large", "web"));
-            assertEquals(1, TestCell.await(registry.resolve("web")).instances().size());
+            assertEquals(1, result(registry.resolve("web")).instances().size());
             assertEquals(
                     "content-too-large",
                     assertThrows(LockServiceException.class, both::await).code());
@@ -98,6 +99,7 @@ final class RenderCommandTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void aRefusalIsShownInTheWordsOfTheCell() throws Exception {
         instance("a", "127.0.0.1");
         put(LIMIT, "0");
@@ -128,12 +130,11 @@ final class RenderCommandTest extends CommandTest {
 
     /** Without a channel, it would notice a replica that hangs only when its long poll is over. */
     @Test
+    @LockServiceTest(replicas = 1)
     void waitsOnAChannel() throws Exception {
-        try (TestCell own = new TestCell();
-                Running render =
-                        new Running(new String[] {own.urls()[0]}, render("{{^service web}}none{{/service web}}"))) {
+        try (Running render = new Running(cell.urls(), render("{{^service web}}none{{/service web}}"))) {
             render.await(() -> Files.exists(file()));
-            assertTrue(channelsAt(own.urls()[0]) > 0);
+            assertTrue(channelsAt(cell.urls()[0]) > 0);
         }
     }
 
@@ -206,21 +207,22 @@ final class RenderCommandTest extends CommandTest {
 
     @Test
     @Needs(SHELL)
+    @LockServiceTest(replicas = 1)
     void theFileStaysWhileTheCellIsAway() throws Exception {
         instance("a", "localhost");
         put(LIMIT, "1");
         Files.writeString(file(), "old");
         String template = "{{#service web}}{{id}}={{ipAndPort}} {{/service web}}{{file " + LIMIT + "}}\n";
         String[] line = render(template, "--timeout", "1", "--", "sh", "-c", logging());
-        cell.kit().replicas().forEach(cell.kit()::kill);
+        cell.replicas().forEach(cell::kill);
         run(render(template, "--once", "--timeout", "0.2")).failed(3, "no replica");
         try (Running render = new Running(cell.urls(), line)) {
             render.awaitNote("trying again");
             assertEquals("old", Files.readString(file()));
-            cell.kit().repair();
+            cell.repair();
             render.awaitLines(log(), 1);
-            cell.kit().replicas().forEach(cell.kit()::kill);
-            cell.kit().repair();
+            cell.replicas().forEach(cell::kill);
+            cell.repair();
             put(LIMIT, "2");
             assertEquals(List.of("a=127.0.0.1:80 1", "a=127.0.0.1:80 2"), render.awaitLines(log(), 2));
         }

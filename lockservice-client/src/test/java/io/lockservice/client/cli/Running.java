@@ -1,5 +1,9 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.untilAsserted;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.lockservice.client.cli.shell.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,14 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** A command line that runs in a thread of this process until it ends or is closed. */
 final class Running implements AutoCloseable {
-    private static final long LOOK_MS = 10;
-    private static final int LOOKS = 6_000;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -47,7 +47,7 @@ final class Running implements AutoCloseable {
     }
 
     int status() throws Exception {
-        return status.get(60, TimeUnit.SECONDS);
+        return result(status);
     }
 
     String out() {
@@ -70,28 +70,20 @@ final class Running implements AutoCloseable {
 
     /** Waits for something that the command does, and fails if it ends before. */
     void await(Callable<Boolean> done) throws Exception {
-        boolean hasEnded = false;
-        for (int looks = 0; !done.call(); looks++) {
-            if (hasEnded || looks == LOOKS) {
-                throw new AssertionError("it did not happen; lockctl has said: " + err());
+        untilAsserted(() -> {
+            boolean hasEnded = status.isDone();
+            boolean isDone = done.call();
+            if (hasEnded && !isDone) {
+                throw new IllegalStateException("lockctl has ended, and has said: " + err());
             }
-            hasEnded = endsWithin(LOOK_MS);
-        }
+            assertTrue(isDone, () -> "lockctl has said: " + err());
+        });
     }
 
     @Override
     public void close() {
         thread.interrupt();
         status.orTimeout(60, TimeUnit.SECONDS).join();
-    }
-
-    private boolean endsWithin(long ms) throws InterruptedException, ExecutionException {
-        try {
-            status.get(ms, TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException stillRuns) {
-            return false;
-        }
     }
 
     private static List<String> lines(Path file) throws IOException {

@@ -1,5 +1,7 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,15 +11,18 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
-import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.derived.ReplicaProbe;
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Release;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,46 +41,50 @@ import org.junit.jupiter.api.io.TempDir;
 class SecuredUpgradeTest {
     private static final long PATIENCE_MS = 120_000;
 
-    private final TokenCell cell;
+    private final CellProcesses cell;
 
     SecuredUpgradeTest(@TempDir Path directory) throws IOException {
-        cell = new TokenCell(directory, 3);
+        cell = new CellProcesses(directory);
+        cell.configure(Tokens.settings(directory));
+        cell.useRelease(Release.of(6));
     }
 
     private Ran run(String line) {
-        return Ran.with(cell.environment("operator"), "", (line + " --timeout 120").split(" "));
+        return Ran.with(Tokens.environment(List.of(cell.urls()), "operator"), "", (line + " --timeout 120").split(" "));
     }
 
     private LockServiceClient client(String principal) {
         return LockServiceClient.connect(ClientOptions.of(cell.urls())
-                .bearerToken(TokenCell.token(principal))
+                .bearerToken(LocalCell.tokenOf(principal))
                 .operationTimeoutMs(PATIENCE_MS));
     }
 
     @Test
     void noProgramIsLockedOutUntilTheOperatorClosesTheCell() throws Exception {
-        cell.startReleased(1, 2, 3);
+        cell.startAll();
         try (cell;
                 LockServiceClient web = client("a-web");
                 LockServiceClient api = client("b-api")) {
             run("status").done();
-            Session session =
-                    TestCell.await(web.openSession(SessionOptions.named("web").withLeaseMs(PATIENCE_MS)));
-            HeldLock held = TestCell.await(
-                    DistributedLock.of(session).acquireAsync("/ls/local/primary", LockOptions.exclusive()));
+            Session session = result(web.openSession(SessionOptions.named("web").withLeaseMs(PATIENCE_MS)));
+            HeldLock held =
+                    result(DistributedLock.of(session).acquireAsync("/ls/local/primary", LockOptions.exclusive()));
             Writer work = new Writer(session::execute, "/ls/local/a/state", held.sequencer());
             Writer aclFile = new Writer(api::execute, "/ls/local/acl/b", "");
             anEarlierCellSaysWhatItCannotDo();
 
             for (int id = 1; id <= 3; id++) {
-                cell.stop(id);
+                cell.signal(id, "TERM");
+                cell.awaitExit(id);
+                cell.useCurrent();
                 cell.start(id);
+                until("replica " + id + " is ready", new ReplicaProbe(cell.urls()[id - 1], -1, null)::isReady);
                 work.awaitMore();
                 aclFile.awaitMore();
             }
             assertWarned();
             run("acl rule --all a /ls/local/a").failed(1, "without strict ACLs");
-            Caller operator = new Caller(cell.url(1), "operator");
+            Caller operator = new Caller(cell.urls()[0], "operator");
             operator.must(
                     "PUT",
                     "/v1/files/ls/local/services/db/a?parents=true",

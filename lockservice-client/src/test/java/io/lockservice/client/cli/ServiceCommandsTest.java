@@ -1,18 +1,20 @@
 package io.lockservice.client.cli;
 
 import static io.lockservice.process.Capability.SHELL;
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceInstance;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Needs;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -43,7 +45,7 @@ class ServiceCommandsTest extends CommandTest {
 
     private Registration register(String id, Instance instance) {
         Registration registration = NameRegistry.of(client(), "host " + id).register("web", id, instance);
-        TestCell.await(registration.registered());
+        result(registration.registered());
         return registration;
     }
 
@@ -107,16 +109,17 @@ class ServiceCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest
     void aWatchPrintsWhatIsThereAndThenEachChange() throws Exception {
         Registration one = register("1", Instance.at("10.0.0.1", 80));
         register("2", Instance.at("10.0.0.2", 80));
         BufferedReader lines = watch("resolve", "web", "--watch", "--count", "4");
         assertEquals("+ 1  10.0.0.1:80", lines.readLine());
         assertEquals("+ 2  10.0.0.2:80", lines.readLine());
-        cell.stop(leader());
-        TestCell.await(one.update(Instance.at("10.0.0.1", 81)));
+        cell.stopLeader();
+        result(one.update(Instance.at("10.0.0.1", 81)));
         assertEquals("~ 1  10.0.0.1:81", lines.readLine());
-        TestCell.await(one.deregister());
+        result(one.deregister());
         assertEquals("- 1  10.0.0.1:81", lines.readLine());
         assertEquals(0, ended.get(60, TimeUnit.SECONDS));
     }
@@ -127,10 +130,10 @@ class ServiceCommandsTest extends CommandTest {
         register("2", Instance.at("10.0.0.2", 80));
         BufferedReader lines = watch("resolve", "web", "--watch", "--tag", "blue", "--json");
         assertTrue(lines.readLine().startsWith("{\"change\":\"added\",\"service\":\"web\",\"id\":\"1\""));
-        TestCell.await(one.update(Instance.at("10.0.0.1", 80)));
+        result(one.update(Instance.at("10.0.0.1", 80)));
         assertTrue(lines.readLine().startsWith("{\"change\":\"removed\",\"service\":\"web\",\"id\":\"1\""));
         lines.close();
-        TestCell.await(one.update(Instance.at("10.0.0.1", 80).withTags("blue")));
+        result(one.update(Instance.at("10.0.0.1", 80).withTags("blue")));
         assertEquals(1, ended.get(60, TimeUnit.SECONDS), "nobody reads any more");
     }
 
@@ -177,9 +180,9 @@ class ServiceCommandsTest extends CommandTest {
         // The old container's session is still alive, as it is for one lease after a container was killed.
         Registration before =
                 NameRegistry.of(client(), "web/shop_web_1").register("web", "shop_web_1", Instance.at("10.5.0.1", 80));
-        TestCell.await(before.registered());
+        result(before.registered());
         BlockingQueue<String> addresses = new LinkedBlockingQueue<>();
-        TestCell.await(NameRegistry.of(client(), "watch").resolve("web"))
+        result(NameRegistry.of(client(), "watch").resolve("web"))
                 .addListener(change -> change.instances()
                         .forEach(each -> addresses.add(each.instance().address())));
         assertEquals("10.5.0.1", addresses.take());
@@ -235,9 +238,7 @@ class ServiceCommandsTest extends CommandTest {
                     "sh",
                     "-c",
                     untilThere(stop)));
-            while (asked.get() < 3) {
-                Thread.onSpinWait();
-            }
+            until("three checks have run", () -> asked.get() >= 3);
             assertTrue(seen.isEmpty(), "not well yet");
             status.set(204);
             assertEquals(1, seen.take().size());
@@ -275,7 +276,7 @@ class ServiceCommandsTest extends CommandTest {
     /** The instances after each change, from now on. */
     private BlockingQueue<List<ServiceInstance>> watched(String name) {
         BlockingQueue<List<ServiceInstance>> seen = new LinkedBlockingQueue<>();
-        Service service = TestCell.await(NameRegistry.of(client(), "watch").resolve(name));
+        Service service = result(NameRegistry.of(client(), "watch").resolve(name));
         service.addListener(change -> {
             if (!change.added().isEmpty() || !change.removed().isEmpty()) {
                 seen.add(change.instances());

@@ -1,6 +1,8 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
 import static io.lockservice.process.Capability.SHELL;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,13 +12,13 @@ import com.sun.net.httpserver.HttpServer;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -42,14 +44,14 @@ class ServiceStatusTest extends CommandTest {
     private Registration register(String id, Health health) {
         Registration registration =
                 NameRegistry.of(client(), "host " + id).register("web", id, Instance.at("10.0.0." + id, 80), health);
-        TestCell.await(registration.registered());
+        result(registration.registered());
         return registration;
     }
 
     /** Waits until an instance of {@code web} has a status that {@code wanted} matches. */
     private void awaitHealth(String wanted) throws InterruptedException {
         BlockingQueue<Health> seen = new LinkedBlockingQueue<>();
-        try (Service web = TestCell.await(Service.ofAnyStatus(client(), "web"))) {
+        try (Service web = result(Service.ofAnyStatus(client(), "web"))) {
             web.addListener(change -> change.instances().forEach(each -> seen.add(each.health())));
             Health now;
             do {
@@ -64,7 +66,7 @@ class ServiceStatusTest extends CommandTest {
         assertEquals(
                 "web/1 is drained until you add --undo\n",
                 run("drain", "web", "1", "--reason", "größerer Kernel").done().out());
-        TestCell.await(one.deregister());
+        result(one.deregister());
         assertTrue(run("services", "web", "--status", "any").err().contains("drained, but not registered now: 1"));
         register("1", Health.UP);
         run("resolve", "web").failed(1, "there is no instance of web that is up");
@@ -133,6 +135,7 @@ class ServiceStatusTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void theCellChecksAnInstanceAndADrainDoesNotHideThat() throws Exception {
         AtomicBoolean works = new AtomicBoolean(true);
         HttpServer shop = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -214,21 +217,20 @@ class ServiceStatusTest extends CommandTest {
             LockServiceClient client = full.client();
             Instance here = Instance.at("10.0.0.1", 80).withTags("blue").withMetadata("zone", "a");
             Registration web = NameRegistry.of(client, "host").register("web", "1", here);
-            TestCell.await(web.registered());
+            result(web.registered());
             for (int size = 1_024; size > 0; size /= 2) {
-                TestCell.await(client.execute(
+                result(client.execute(
                                 Operation.put("/v1/files/ls/local/" + size).withBody(Buffer.buffer(new byte[size])))
                         .otherwiseEmpty());
             }
             Future<?> more =
                     client.execute(Operation.put("/v1/files/ls/local/more").withBody(Buffer.buffer("a")));
             assertEquals(
-                    "quota-exceeded",
-                    TestCell.failure(LockServiceException.class, more).code());
+                    "quota-exceeded", failure(LockServiceException.class, more).code());
 
-            TestCell.await(web.report(Health.down("x".repeat(256))));
-            TestCell.await(web.report(Health.UP));
-            TestCell.await(web.report(Health.draining("stopping")));
+            result(web.report(Health.down("x".repeat(256))));
+            result(web.report(Health.UP));
+            result(web.report(Health.draining("stopping")));
             assertEquals(
                     "10.0.0.1:80  draining  stopping\n",
                     Ran.of(full.urls(), "", "resolve", "web", "--status", "any")
@@ -239,7 +241,7 @@ class ServiceStatusTest extends CommandTest {
 
     @Test
     void theCellOfTheTestKitChecksLoopback() throws Exception {
-        TestCell.await(client().execute(Operation.put("/v1/services/web/1")
+        result(client().execute(Operation.put("/v1/services/web/1")
                 .json(new JsonObject()
                         .put("address", "127.0.0.1")
                         .put("port", URI.create(cell.urls()[0]).getPort())

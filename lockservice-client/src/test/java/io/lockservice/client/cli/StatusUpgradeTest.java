@@ -1,18 +1,23 @@
 package io.lockservice.client.cli;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.history.History;
 import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
-import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.derived.ReplicaProbe;
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Release;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -28,32 +33,36 @@ import org.junit.jupiter.api.io.TempDir;
 class StatusUpgradeTest {
     private final BlockingQueue<Integer> found = new LinkedBlockingQueue<>();
 
-    private static Ran run(TokenCell cell, String line) {
-        return Ran.with(cell.environment("operator"), "", (line + " --timeout 60").split(" "));
+    private static Ran run(CellProcesses cell, String line) {
+        return Ran.with(
+                Tokens.environment(List.of(cell.urls()[0]), "operator"), "", (line + " --timeout 60").split(" "));
     }
 
     private void goUpAndDown(Registration web) throws InterruptedException {
-        TestCell.await(web.report(Health.UP));
+        result(web.report(Health.UP));
         assertEquals(1, found.take());
-        TestCell.await(web.report(Health.down("broken")));
+        result(web.report(Health.down("broken")));
         assertEquals(0, found.take());
     }
 
     @Test
     void anInstanceThatIsNotUpIsNeverFound(@TempDir Path directory) throws Exception {
-        try (TokenCell cell = new TokenCell(directory, 1);
+        try (CellProcesses cell = new CellProcesses(directory);
                 LockServiceClient client = LockServiceClient.connect(
-                        ClientOptions.of(cell.urls()).bearerToken(TokenCell.token("operator")))) {
-            cell.startReleased(1);
+                        ClientOptions.of(cell.urls()[0]).bearerToken(LocalCell.tokenOf("operator")))) {
+            cell.members(1);
+            cell.configure(Tokens.settings(directory));
+            cell.useRelease(Release.of(6));
+            cell.start(1);
             assertEquals("SERVICE  INSTANCES\n", run(cell, "services").done().out());
             NameRegistry registry =
                     NameRegistry.of(client, SessionOptions.named("web").withLeaseMs(60_000), 1);
             Registration web = registry.register("web", "1", Instance.at("10.0.0.1", 80), Health.down("starting"));
-            TestCell.await(web.registered());
-            TestCell.await(registry.resolve("web"))
+            result(web.registered());
+            result(registry.resolve("web"))
                     .addListener(change -> found.add(change.instances().size()));
             assertEquals(0, found.take());
-            TestCell.await(web.report(Health.UP));
+            result(web.report(Health.UP));
             assertEquals(
                     "10.0.0.1:80  up\n",
                     run(cell, "resolve web --status any").done().out());
@@ -63,7 +72,7 @@ class StatusUpgradeTest {
             }
             assertEquals(
                     "replica-too-old",
-                    TestCell.failure(
+                    failure(
                                     LockServiceException.class,
                                     History.of(client).rules().future())
                             .code());
@@ -82,8 +91,11 @@ class StatusUpgradeTest {
                             .count());
             goUpAndDown(web);
 
-            cell.stop(1);
+            cell.signal(1, "TERM");
+            cell.awaitExit(1);
+            cell.useCurrent();
             cell.start(1);
+            until("the replica is ready", new ReplicaProbe(cell.urls()[0], -1, null)::isReady);
             goUpAndDown(web);
             run(cell, "resolve web --status any").failed(1, "there is no instance of web");
 

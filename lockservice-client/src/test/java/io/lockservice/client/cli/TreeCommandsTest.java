@@ -4,6 +4,7 @@ import static io.lockservice.process.Capability.ANY_FILE_NAME;
 import static io.lockservice.process.Capability.HARD_LINKS;
 import static io.lockservice.process.Capability.POSIX_MODES;
 import static io.lockservice.process.Capability.SYMBOLIC_LINKS;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,8 +14,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.client.transport.Response;
 import io.lockservice.process.Needs;
 import io.vertx.core.json.JsonArray;
@@ -148,7 +149,7 @@ class TreeCommandsTest extends CommandTest {
         Ran.of(cell.urls(), "x", "put", APP + "2").done();
         Session session = session(60_000);
         for (String lock : List.of("/locked", "/jobs/nightly")) {
-            TestCell.await(session.execute(Operation.put(Paths.lock(APP + lock))));
+            result(session.execute(Operation.put(Paths.lock(APP + lock))));
         }
 
         Ran ran = run(importing("--prune", "--exclude", "*.md", "--exclude", "prod/secrets/"))
@@ -174,6 +175,7 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void pruningTheRootSparesWhatTheCellItselfReads() throws IOException {
         local("a");
         put("old", "");
@@ -202,7 +204,7 @@ class TreeCommandsTest extends CommandTest {
         List<JsonObject> creations = Stream.of("/znode", "/znode/child")
                 .map(path -> new JsonObject().put("op", "create").put("name", APP + path))
                 .toList();
-        TestCell.await(client().execute(Operation.post("/v1/txn").json(new JsonObject().put("then", creations))));
+        result(client().execute(Operation.post("/v1/txn").json(new JsonObject().put("then", creations))));
 
         refused("is a file with children", "export", APP + "/znode", out().toString());
         refused("znode/child is below a file", exporting());
@@ -359,10 +361,11 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest
     void aCopyGoesOnWhenTheLeaderDies() throws IOException {
         local(IntStream.range(0, 300).mapToObj(i -> "f" + i).toArray(String[]::new));
 
-        Ran.interrupted(cell.urls(), "is not atomic", () -> cell.kit().killLeader(), importing("--timeout", "60"))
+        Ran.interrupted(cell.urls(), "is not atomic", () -> cell.killLeader(), importing("--timeout", "60"))
                 .succeeded();
         changes(exporting());
 
@@ -384,7 +387,7 @@ class TreeCommandsTest extends CommandTest {
                     while (!isOver.get()) {
                         boolean renames = renamesLeft.getAndDecrement() > 0;
                         written = new Written(written.steps() + 1, written.renames() + (renames ? 1 : 0));
-                        Response done = TestCell.await(client.execute(
+                        Response done = result(client.execute(
                                 Operation.post(Paths.TRANSACTIONS).json(step(written, renames))));
                         steps.put(done.number("Lockservice-Revision", 0), written);
                     }
@@ -414,6 +417,7 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void anExportWaitsForNoEventOfARevisionThatHasNone() throws Exception {
         local(IntStream.range(0, 1_100).mapToObj(i -> "f" + i).toArray(String[]::new));
         run(importing()).succeeded();
@@ -423,7 +427,7 @@ class TreeCommandsTest extends CommandTest {
         CompletableFuture<Void> opener = CompletableFuture.runAsync(
                 () -> {
                     while (!isOver.get()) {
-                        TestCell.await(client.execute(open));
+                        result(client.execute(open));
                     }
                 },
                 task -> new Thread(task).start());
@@ -476,7 +480,7 @@ class TreeCommandsTest extends CommandTest {
         List<JsonObject> creations = Stream.of("", "/a", "/a/b")
                 .map(each -> JsonObject.of("op", "create", "name", APP + each))
                 .toList();
-        TestCell.await(client().execute(Operation.post(Paths.TRANSACTIONS).json(JsonObject.of("then", creations))));
+        result(client().execute(Operation.post(Paths.TRANSACTIONS).json(JsonObject.of("then", creations))));
 
         assertEquals(List.of("a/", "a/b"), nodes());
         assertNotEquals(0, run(exporting()).status());

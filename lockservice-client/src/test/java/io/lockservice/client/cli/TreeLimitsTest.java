@@ -3,8 +3,7 @@ package io.lockservice.client.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.testkit.TokenCell;
-import java.io.IOException;
+import io.lockservice.local.LocalCell;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,12 +19,14 @@ class TreeLimitsTest {
 
     private final Path in;
     private final Path out;
-    private final TokenCell cell;
+    private final LocalCell cell;
+    private final String tokens;
 
-    TreeLimitsTest(@TempDir Path directory) throws IOException {
+    TreeLimitsTest(@TempDir Path directory) throws Exception {
         in = directory.resolve("in");
         out = directory.resolve("out");
-        cell = new TokenCell(directory, 1);
+        cell = new LocalCell(directory, 1, "");
+        tokens = Tokens.settings(directory);
     }
 
     @AfterEach
@@ -33,9 +34,9 @@ class TreeLimitsTest {
         cell.close();
     }
 
-    private void start(String settings) throws IOException {
-        cell.configure(settings);
-        cell.start(1);
+    private void start(String settings) throws Exception {
+        cell.configure(tokens + settings);
+        cell.started();
     }
 
     /** Runs {@code line}. The words IN and OUT stand for the local directories, whose paths may have spaces. */
@@ -44,17 +45,17 @@ class TreeLimitsTest {
         String[] words = Stream.of(line.split(" "))
                 .map(word -> paths.getOrDefault(word, word))
                 .toArray(String[]::new);
-        return Ran.with(cell.environment(principal), "", words);
+        return Ran.with(Tokens.environment(cell.urls(), principal), "", words);
     }
 
-    private void files(int count) throws IOException {
+    private void files(int count) throws Exception {
         for (int i = 0; i < count; i++) {
             LocalFiles.write(in, "f" + i, new byte[] {(byte) i});
         }
     }
 
     @Test
-    void whatTheCallerMayNotReadIsNeitherTakenForEmptyNorDeleted() throws IOException {
+    void whatTheCallerMayNotReadIsNeitherTakenForEmptyNorDeleted() throws Exception {
         start("");
         files(1);
         as("operator", "put -p " + APP + "/secrets/key").done();
@@ -74,7 +75,7 @@ class TreeLimitsTest {
     }
 
     @Test
-    void aFileThatFitsIntoNoTransactionIsWrittenAlone() throws IOException {
+    void aFileThatFitsIntoNoTransactionIsWrittenAlone() throws Exception {
         start("http: {maxBodyBytes: 2048}\nfiles: {maxContentBytes: 2048}\n");
         files(40);
         for (byte round = 0; round < 2; round++) {
@@ -89,7 +90,7 @@ class TreeLimitsTest {
     }
 
     @Test
-    void aZnodeMayBeLargerThanOtherFiles() throws IOException {
+    void aZnodeMayBeLargerThanOtherFiles() throws Exception {
         start("");
         String znodes = " /ls/local/zookeeper/app";
         LocalFiles.write(in, "large", new byte[1 << 20]);
@@ -104,7 +105,7 @@ class TreeLimitsTest {
     }
 
     @Test
-    void anImportWaitsForItsRateAndSaysHowFarAQuotaLetItCome() throws IOException {
+    void anImportWaitsForItsRateAndSaysHowFarAQuotaLetItCome() throws Exception {
         start("quotas: {principalRequests: 50, directoryNodes: 150}\n");
         files(200);
 

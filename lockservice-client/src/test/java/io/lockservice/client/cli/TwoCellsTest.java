@@ -3,7 +3,8 @@ package io.lockservice.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.client.testkit.CellWithoutVolume;
+import io.lockservice.client.cell.Revisions;
+import io.lockservice.local.LocalCell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,11 +20,21 @@ import org.junit.jupiter.api.io.TempDir;
 class TwoCellsTest {
     private static final String FILE = "/ls/local/file";
 
-    private final CellWithoutVolume own = new CellWithoutVolume();
-    private final CellWithoutVolume other = new CellWithoutVolume();
-    private final String both = other.url() + "," + own.url();
-    private final String id =
-            run(own.url(), "status", "--json").done().json().path("id").asText();
+    private final LocalCell own;
+    private final LocalCell other;
+    private final String both;
+    private final String id;
+
+    TwoCellsTest(@TempDir Path ofOwn, @TempDir Path ofOther) throws Exception {
+        own = new LocalCell(ofOwn, 1, "").started();
+        other = new LocalCell(ofOther, 1, "").started();
+        both = other.replica(1).url() + "," + own.replica(1).url();
+        id = run(own.replica(1).url(), "status", "--json")
+                .done()
+                .json()
+                .path("id")
+                .asText();
+    }
 
     @AfterEach
     void stop() {
@@ -39,8 +50,9 @@ class TwoCellsTest {
     void aPinnedCommandUsesOnlyItsCell(@TempDir Path directory) throws IOException {
         Ran.with(Map.of("LOCKSERVICE_CELL", both, "LOCKSERVICE_CELL_ID", id), "of the own cell", "put", FILE)
                 .done();
-        run(other.url(), "put", FILE, "--cell-id", id, "--timeout", "3").failed(3, id);
-        run(other.url(), "cat", FILE).failed(1, "no-such-node");
+        run(other.replica(1).url(), "put", FILE, "--cell-id", id, "--timeout", "3")
+                .failed(3, id);
+        run(other.replica(1).url(), "cat", FILE).failed(1, "no-such-node");
         run(both, "cat", FILE, "--cell-id", "test").failed(2, "--cell-id: 'test' is not the id of a cell");
 
         Path backup = directory.resolve("backup");
@@ -50,29 +62,33 @@ class TwoCellsTest {
 
         Ran status = run(both, "status", "--cell-id", id).succeeded();
         assertThat(status.out()).contains("id        " + id + "\n");
-        assertThat(status.err()).contains("different cells", id + " at " + own.url(), other.url());
+        assertThat(status.err())
+                .contains(
+                        "different cells",
+                        id + " at " + own.replica(1).url(),
+                        other.replica(1).url());
     }
 
     @Test
     void aWatchSaysThatItsPositionIsFromAnotherCell() throws Exception {
         for (int i = 0; i < 3; i++) {
-            run(own.url(), "put", FILE).done();
-            run(other.url(), "put", FILE).done();
+            run(own.replica(1).url(), "put", FILE).done();
+            run(other.replica(1).url(), "put", FILE).done();
         }
-        JsonNode first = run(own.url(), "watch", FILE, "--since=0", "--count=1", "--json")
+        JsonNode first = run(own.replica(1).url(), "watch", FILE, "--since=0", "--count=1", "--json")
                 .done()
                 .json();
         assertThat(first.path("cellId").asText()).isEqualTo(id);
         String[] resume = {"watch", FILE, "--since=" + first.path("revision"), "--since-cell-id=" + id, "--count=1"};
 
-        assertThat(run(own.url(), resume).done().out()).contains("content-changed");
-        Ran passed = run(other.url(), resume).succeeded();
+        assertThat(run(own.replica(1).url(), resume).done().out()).contains("content-changed");
+        Ran passed = run(other.replica(1).url(), resume).succeeded();
         assertThat(passed.err()).contains("created again or restored");
         assertThat(passed.out()).contains("node-created");
 
-        try (Running ahead = new Running(new String[] {own.url()}, "watch", FILE, "--since=5000")) {
+        try (Running ahead = new Running(new String[] {own.replica(1).url()}, "watch", FILE, "--since=5000")) {
             ahead.awaitNote("created again or restored");
-            own.beginAnew();
+            Revisions.beginAnew(own);
             ahead.awaitNote("no address answers for the cell " + id);
         }
     }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.lockservice.client.cli.Caller.Reply;
 import io.lockservice.client.cli.Caller.Request;
-import io.lockservice.client.testkit.TokenCell;
+import io.lockservice.local.LocalCell;
 import io.lockservice.server.http.resource.OpenApiResource;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -127,20 +127,23 @@ class TwoTeamsTest {
 
     @Test
     void everyCallerGetsWhatIsExpectedOverHttpAndOnAChannel(@TempDir Path directory) throws Exception {
-        try (TokenCell cell = new TokenCell(directory, 3)) {
-            cell.start(1, 2, 3);
+        try (LocalCell cell = new LocalCell(directory, 3, Tokens.settings(directory))) {
+            cell.checkWith(LocalCell.tokenOf("operator"));
+            cell.started();
             for (String[] command : recipe()) {
-                Ran.with(cell.environment("operator"), "", command).done();
+                Ran.with(Tokens.environment(cell.urls(), "operator"), "", command)
+                        .done();
             }
-            Ran.with(cell.environment("operator"), "", "acl", "check").done();
+            Ran.with(Tokens.environment(cell.urls(), "operator"), "", "acl", "check")
+                    .done();
             // A follower also has to pass the caller on to the leader.
-            int leader = new Caller(cell.url(1), "operator")
+            int leader = new Caller(cell.replica(1).url(), "operator")
                     .must("GET", "/v1/cell", "", "")
                     .getInteger("leader");
             List<String> wrong = new ArrayList<>();
             for (Who who : Who.values()) {
-                wrong.addAll(new Round(cell.url(leader % 3 + 1), who, false).run());
-                wrong.addAll(new Round(cell.url(leader % 3 + 1), who, true).run());
+                wrong.addAll(new Round(cell.replica(leader % 3 + 1).url(), who, false).run());
+                wrong.addAll(new Round(cell.replica(leader % 3 + 1).url(), who, true).run());
             }
             assertEquals("", String.join("\n", wrong));
         }
@@ -152,17 +155,17 @@ class TwoTeamsTest {
         List<JsonNode> checks = new ArrayList<>();
         // Of any two commands, each comes first in one of these.
         for (String order : List.of("01234", "43210", "30412")) {
-            try (TokenCell cell = new TokenCell(directory.resolve(order), 1)) {
-                cell.start(1);
-                Caller a = new Caller(cell.url(1), "a-batch");
-                Caller b = new Caller(cell.url(1), "b-api");
+            Path own = directory.resolve(order);
+            try (LocalCell cell = new LocalCell(own, 1, Tokens.settings(own)).started()) {
+                Caller a = new Caller(cell.replica(1).url(), "a-batch");
+                Caller b = new Caller(cell.replica(1).url(), "b-api");
                 a.must("PUT", "/v1/files/ls/local/a/db/password?parents=true", "", CONTENT);
                 b.must("PUT", "/v1/nodes/ls/local/services/a-taken", "", "{\"parents\":true}");
                 for (int digit : order.chars().toArray()) {
-                    Ran ran = Ran.with(cell.environment("operator"), "", recipe.get(digit - '0'));
+                    Ran ran = Ran.with(Tokens.environment(cell.urls(), "operator"), "", recipe.get(digit - '0'));
                     assertEquals(0, ran.status(), ran::toString);
                 }
-                checks.add(Ran.with(cell.environment("operator"), "", "acl", "check", "--json")
+                checks.add(Ran.with(Tokens.environment(cell.urls(), "operator"), "", "acl", "check", "--json")
                         .done()
                         .json());
                 assertEquals(200, a.status("GET", "/v1/files/ls/local/a/db/password", ""), order);

@@ -1,5 +1,7 @@
 package io.lockservice.client.coordination;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -27,44 +29,39 @@ class AtomicRegisterTest extends CellTest {
     void aValueIsReplacedOnlyIfItIsUnchanged() {
         AtomicRegister mine = AtomicRegister.of(client(), NAME);
         AtomicRegister theirs = AtomicRegister.of(client(), NAME);
-        assertEquals(Optional.empty(), TestCell.await(mine.get()));
-        AtomicRegister.Value first = TestCell.await(mine.compareAndSet(Optional.empty(), Buffer.buffer("a")))
-                .orElseThrow();
+        assertEquals(Optional.empty(), result(mine.get()));
+        AtomicRegister.Value first =
+                result(mine.compareAndSet(Optional.empty(), Buffer.buffer("a"))).orElseThrow();
         assertEquals(1, first.generation());
         assertEquals(
-                Optional.empty(),
-                TestCell.await(theirs.compareAndSet(Optional.empty(), Buffer.buffer("b"))),
-                "it is there");
-        AtomicRegister.Value read = TestCell.await(theirs.get()).orElseThrow();
+                Optional.empty(), result(theirs.compareAndSet(Optional.empty(), Buffer.buffer("b"))), "it is there");
+        AtomicRegister.Value read = result(theirs.get()).orElseThrow();
         assertEquals(first, read);
-        AtomicRegister.Value second = TestCell.await(theirs.set("b"));
+        AtomicRegister.Value second = result(theirs.set("b"));
         assertTrue(second.generation() > first.generation());
-        assertEquals(
-                Optional.empty(),
-                TestCell.await(mine.compareAndSet(Optional.of(first), Buffer.buffer("c"))),
-                "too late");
-        assertTrue(TestCell.await(mine.compareAndSet(Optional.of(second), Buffer.buffer("c")))
+        assertEquals(Optional.empty(), result(mine.compareAndSet(Optional.of(first), Buffer.buffer("c"))), "too late");
+        assertTrue(result(mine.compareAndSet(Optional.of(second), Buffer.buffer("c")))
                 .isPresent());
-        assertEquals("c", TestCell.await(mine.get()).orElseThrow().text());
+        assertEquals("c", result(mine.get()).orElseThrow().text());
     }
 
     @Test
     void binaryContentIsReadUnchanged() {
         AtomicRegister register = AtomicRegister.of(client(), NAME);
         Buffer bytes = Buffer.buffer(new byte[] {(byte) 0xff, 0, (byte) 0x80});
-        TestCell.await(register.set(bytes));
-        assertEquals(bytes, TestCell.await(register.get()).orElseThrow().content());
+        result(register.set(bytes));
+        assertEquals(bytes, result(register.get()).orElseThrow().content());
     }
 
     @Test
     void anUpdateThatThrowsWritesNothing() {
         AtomicRegister register = AtomicRegister.of(client(), NAME);
-        TestCell.await(register.set("a"));
+        result(register.set("a"));
         Future<?> failed = register.update(content -> {
             throw new IllegalStateException("no");
         });
-        assertEquals("no", TestCell.failure(IllegalStateException.class, failed).getMessage());
-        assertEquals("a", TestCell.await(register.get()).orElseThrow().text());
+        assertEquals("no", failure(IllegalStateException.class, failed).getMessage());
+        assertEquals("a", result(register.get()).orElseThrow().text());
         assertThrows(IllegalArgumentException.class, () -> register.settlingWithin(Duration.ofMinutes(10)));
     }
 
@@ -72,50 +69,46 @@ class AtomicRegisterTest extends CellTest {
     @SuppressWarnings("NullAway")
     void anUpdateThatGivesNoContentWritesNothing() {
         AtomicRegister register = AtomicRegister.of(client(), NAME);
-        TestCell.await(register.set("one"));
-        TestCell.failure(NullPointerException.class, register.update(content -> null));
-        assertEquals("one", TestCell.await(register.get()).orElseThrow().text());
+        result(register.set("one"));
+        failure(NullPointerException.class, register.update(content -> null));
+        assertEquals("one", result(register.get()).orElseThrow().text());
     }
 
     @Test
     void aFormerLockHolderCannotWrite() {
         DistributedLock locks = DistributedLock.of(session(12_000));
-        HeldLock lock = TestCell.await(locks.acquireAsync("/ls/local/app/lock", LockOptions.exclusive()));
+        HeldLock lock = result(locks.acquireAsync("/ls/local/app/lock", LockOptions.exclusive()));
         AtomicRegister fenced = AtomicRegister.of(client(), NAME).fencedBy(lock);
-        TestCell.await(fenced.set("held"));
+        result(fenced.set("held"));
         AtomicCounter counter = AtomicCounter.of(client(), NAME + "-count").fencedBy(lock);
-        assertEquals(1, TestCell.await(counter.incrementAndGet()));
-        TestCell.await(client().execute(Operation.delete(DistributedLock.path("/ls/local/app/lock") + "?force=true")));
+        assertEquals(1, result(counter.incrementAndGet()));
+        result(client().execute(Operation.delete(DistributedLock.path("/ls/local/app/lock") + "?force=true")));
         // The program may not have heard of it: either it knows itself, or the cell refuses.
-        String code =
-                TestCell.failure(LockServiceException.class, fenced.set("late")).code();
+        String code = failure(LockServiceException.class, fenced.set("late")).code();
         assertTrue(List.of("lock-lost", "sequencer-invalid").contains(code), code);
-        TestCell.failure(LockServiceException.class, counter.incrementAndGet());
-        assertEquals("held", TestCell.await(fenced.get()).orElseThrow().text());
+        failure(LockServiceException.class, counter.incrementAndGet());
+        assertEquals("held", result(fenced.get()).orElseThrow().text());
     }
 
     /** Acquiring the lock created the file, so releasing it would delete the file if nothing had been written. */
     @Test
     void aValueInTheFileOfALockSurvivesTheRelease() {
         String name = "/ls/local/app/document";
-        HeldLock lock = TestCell.await(DistributedLock.of(session(12_000)).acquireAsync(name, LockOptions.exclusive()));
-        TestCell.await(AtomicRegister.of(client(), name).fencedBy(lock).set("kept"));
-        TestCell.await(lock.release());
+        HeldLock lock = result(DistributedLock.of(session(12_000)).acquireAsync(name, LockOptions.exclusive()));
+        result(AtomicRegister.of(client(), name).fencedBy(lock).set("kept"));
+        result(lock.release());
         assertEquals(
                 "kept",
-                TestCell.await(AtomicRegister.of(client(), name).get())
-                        .orElseThrow()
-                        .text());
+                result(AtomicRegister.of(client(), name).get()).orElseThrow().text());
         String unwritten = "/ls/local/app/unwritten";
-        TestCell.await(
-                TestCell.await(DistributedLock.of(session(12_000)).acquireAsync(unwritten, LockOptions.exclusive()))
-                        .release());
+        result(result(DistributedLock.of(session(12_000)).acquireAsync(unwritten, LockOptions.exclusive()))
+                .release());
         assertEquals(
-                Optional.empty(),
-                TestCell.await(AtomicRegister.of(client(), unwritten).get()));
+                Optional.empty(), result(AtomicRegister.of(client(), unwritten).get()));
     }
 
     @Test
+    @LockServiceTest
     void everyAdditionIsExecutedOnceEvenWhenTheLeaderChanges() throws Exception {
         int programs = 4;
         int additions = 15;
@@ -127,7 +120,7 @@ class AtomicRegisterTest extends CellTest {
             Thread thread = new Thread(() -> {
                 try {
                     for (int n = 0; n < additions; n++) {
-                        TestCell.await(mine.addAndGet(2));
+                        result(mine.addAndGet(2));
                         half.countDown();
                     }
                 } catch (Throwable e) {
@@ -140,27 +133,26 @@ class AtomicRegisterTest extends CellTest {
             thread.start();
         }
         half.await();
-        cell.stop(leader());
+        cell.stopLeader();
         for (Thread thread : threads) {
             thread.join();
         }
         assertEquals(List.of(), failures);
         assertEquals(
                 2L * programs * additions,
-                TestCell.await(AtomicCounter.of(client(), NAME).get()));
+                result(AtomicCounter.of(client(), NAME).get()));
     }
 
     @Test
     void aCounterRefusesOverflowAndOtherContent() {
         AtomicCounter counter = AtomicCounter.of(client(), NAME);
-        assertEquals(0, TestCell.await(counter.get()));
-        assertEquals(Long.MAX_VALUE, TestCell.await(counter.addAndGet(Long.MAX_VALUE)));
-        TestCell.failure(ArithmeticException.class, counter.incrementAndGet());
-        assertEquals(Long.MAX_VALUE, TestCell.await(counter.get()));
-        TestCell.await(AtomicRegister.of(client(), NAME).set("seven"));
+        assertEquals(0, result(counter.get()));
+        assertEquals(Long.MAX_VALUE, result(counter.addAndGet(Long.MAX_VALUE)));
+        failure(ArithmeticException.class, counter.incrementAndGet());
+        assertEquals(Long.MAX_VALUE, result(counter.get()));
+        result(AtomicRegister.of(client(), NAME).set("seven"));
         assertEquals(
                 "not-a-number",
-                TestCell.failure(LockServiceException.class, counter.incrementAndGet())
-                        .code());
+                failure(LockServiceException.class, counter.incrementAndGet()).code());
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.client.coordination;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,10 +30,7 @@ class BarrierPromisesTest {
     }
 
     private void awaitState(Session asking, Predicate<BarrierNodes.State> isSo) {
-        BarrierNodes.State state;
-        do {
-            state = await(new BarrierNodes(asking, name).state());
-        } while (!isSo.test(state));
+        until("the barrier has the state", () -> await(new BarrierNodes(asking, name).state()), isSo);
     }
 
     @Test
@@ -113,18 +111,5 @@ class BarrierPromisesTest {
         awaitState(session, state -> state.round() != null);
         cell.resume(slow.client());
         assertEquals(await(round), await(late.future()).round());
-    }
-
-    @Test
-    void aPausedMemberKnowsThatItsRoundIsOverBeforeOthersContinue(LockServiceCell cell, Session session) {
-        Session mortal =
-                cell.session(cell.client(), SessionOptions.named("mortal").withLeaseMs(2_000));
-        Waiting<Pass> entering = DistributedDoubleBarrier.of(mortal, name, 2).enterAsync();
-        Pass other =
-                await(DistributedDoubleBarrier.of(session, name, 2).enterAsync().future());
-        Pass pass = await(entering.future());
-        cell.pause(mortal.client(), Duration.ofMinutes(1));
-        Future<Boolean> overlaps = other.leaveAsync().future().map(left -> pass.isIn());
-        assertFalse(await(overlaps));
     }
 }

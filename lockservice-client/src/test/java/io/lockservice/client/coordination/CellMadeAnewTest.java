@@ -4,15 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.testkit.CellWithoutVolume;
+import io.lockservice.client.cell.Revisions;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.local.LocalCell;
 import io.vertx.core.buffer.Buffer;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,10 +43,12 @@ class CellMadeAnewTest {
     /** Also if the new cell has a larger revision than the old one when the watch reconnects. */
     @ParameterizedTest
     @ValueSource(ints = {0, 3 * REVISIONS})
-    void aWatchOfAGroupContinuesInARecreatedCell(int grownBefore) throws Exception {
-        try (CellWithoutVolume cell = new CellWithoutVolume();
-                LockServiceClient watching = LockServiceClient.connect(cell.url());
-                LockServiceClient others = LockServiceClient.connect(cell.url())) {
+    void aWatchOfAGroupContinuesInARecreatedCell(int grownBefore, @TempDir Path directory) throws Exception {
+        try (LocalCell cell = new LocalCell(directory, 1, "").started();
+                LockServiceClient watching =
+                        LockServiceClient.connect(cell.replica(1).url());
+                LockServiceClient others =
+                        LockServiceClient.connect(cell.replica(1).url())) {
             GroupMembership.of(watching, GROUP).watch(new MemberListener() {
                 @Override
                 public void joined(Member member) {
@@ -57,10 +62,10 @@ class CellMadeAnewTest {
             });
             join(others, "old");
             assertEquals(Set.of("+old"), next(1));
-            cell.grow(others, REVISIONS);
-            cell.beginAnew();
+            Revisions.grow(others, REVISIONS);
+            Revisions.beginAnew(cell);
             join(others, "new");
-            cell.grow(others, grownBefore);
+            Revisions.grow(others, grownBefore);
             assertEquals(Set.of("-old", "+new"), next(2));
             join(others, "newer");
             assertEquals(Set.of("+newer"), next(1));

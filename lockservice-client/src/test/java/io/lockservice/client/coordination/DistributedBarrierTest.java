@@ -1,5 +1,8 @@
 package io.lockservice.client.coordination;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,10 +13,8 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.observe.ClientObserver;
-import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
+import io.lockservice.client.testkit.LockServiceTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -36,35 +37,35 @@ class DistributedBarrierTest extends CellTest {
     /** How many there are in the directory; the barrier's members are in {@code in}. */
     private void awaitChildren(String directory, int count) {
         Operation question = Operation.get("/v1/nodes" + directory + "?children=true");
-        int found;
-        do {
-            found = TestCell.await(client().execute(question)
-                    .map(response -> new JsonObject(response.body())
-                            .getJsonArray("children")
-                            .size())
-                    .otherwise(0));
-        } while (found != count);
+        LockServiceClient asking = client();
+        until(
+                directory + " has " + count + " children",
+                () -> result(asking.execute(question)
+                        .map(response -> response.json().path("children").size())
+                        .otherwise(0)),
+                found -> found == count);
     }
 
     @Test
+    @LockServiceTest
     void aBarrierBlocksUntilItIsRemoved() {
         DistributedBarrier mine = gate();
-        TestCell.await(mine.whenOpen().future());
-        assertTrue(TestCell.await(mine.set()));
-        assertFalse(TestCell.await(gate().set()), "it was closed");
-        assertTrue(TestCell.await(gate().isSet()));
+        result(mine.whenOpen().future());
+        assertTrue(result(mine.set()));
+        assertFalse(result(gate().set()), "it was closed");
+        assertTrue(result(gate().isSet()));
         Waiting<Void> waiting = gate().whenOpen();
         assertFalse(waiting.future().isComplete());
-        cell.stop(leader());
-        TestCell.await(mine.remove());
-        TestCell.await(waiting.future());
-        TestCell.await(mine.remove());
+        cell.stopLeader();
+        result(mine.remove());
+        result(waiting.future());
+        result(mine.remove());
     }
 
     @Test
     void allWaitersPassEvenIfTheBarrierIsClosedAgainAtOnce() throws Exception {
         DistributedBarrier mine = gate();
-        TestCell.await(mine.set());
+        result(mine.set());
         List<CountDownLatch> allLooked = new ArrayList<>();
         List<Waiting<Void>> waiting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -82,25 +83,24 @@ class DistributedBarrierTest extends CellTest {
         for (CountDownLatch looked : allLooked) {
             assertTrue(looked.await(60, TimeUnit.SECONDS));
         }
-        TestCell.await(mine.remove().compose(ignored -> mine.set()));
+        result(mine.remove().compose(ignored -> mine.set()));
         for (Waiting<Void> each : waiting) {
-            TestCell.await(each.future());
+            result(each.future());
         }
-        assertTrue(TestCell.await(mine.isSet()));
+        assertTrue(result(mine.isSet()));
     }
 
     @Test
     void aGateOfADeadProgramOpensAndACancelledWaitEnds() {
-        Vertx process = Vertx.vertx();
-        Session mortal = mortalSession(process);
+        Session mortal = session(60_000);
         DistributedBarrier gate = gate();
-        TestCell.await(gate.setFor(mortal));
+        result(gate.setFor(mortal));
         Waiting<Void> cancelled = gate.whenOpen();
         Waiting<Void> waiting = gate.whenOpen();
-        TestCell.await(cancelled.cancel());
-        TestCell.failure(CancellationException.class, cancelled.future());
-        TestCell.await(process.close());
-        TestCell.await(waiting.future());
+        result(cancelled.cancel());
+        failure(CancellationException.class, cancelled.future());
+        cell.expire(mortal);
+        result(waiting.future());
     }
 
     @Test
@@ -112,87 +112,87 @@ class DistributedBarrierTest extends CellTest {
             Waiting<Pass> second = programs.get(1).enterAsync();
             awaitChildren(NAME + "/in", 2);
             assertFalse(first.future().isComplete() || second.future().isComplete());
-            Pass third = TestCell.await(programs.get(2).enterAsync().future());
-            Pass one = TestCell.await(first.future());
-            Pass two = TestCell.await(second.future());
+            Pass third = result(programs.get(2).enterAsync().future());
+            Pass one = result(first.future());
+            Pass two = result(second.future());
             assertEquals(third.round(), one.round());
             assertEquals(third.round(), two.round());
             assertTrue(one.round() > last && one.isIn());
             last = one.round();
             Waiting<Void> leaving = one.leaveAsync();
             assertFalse(one.isIn());
-            TestCell.await(two.leaveAsync().cancel());
+            result(two.leaveAsync().cancel());
             assertFalse(leaving.future().isComplete());
-            TestCell.await(third.leaveAsync().future());
-            TestCell.await(leaving.future());
+            result(third.leaveAsync().future());
+            result(leaving.future());
         }
     }
 
     @Test
+    @LockServiceTest
     void aMemberThatDiesWhileItWaitsDoesNotCount() {
-        Vertx process = Vertx.vertx();
-        DistributedDoubleBarrier.of(mortalSession(process), NAME, 2).enterAsync();
+        Session mortal = session(60_000);
+        DistributedDoubleBarrier.of(mortal, NAME, 2).enterAsync();
         awaitChildren(NAME + "/in", 1);
-        TestCell.await(process.close());
+        cell.expire(mortal);
         awaitChildren(NAME + "/in", 0);
         Waiting<Pass> alone = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 1);
-        cell.stop(leader());
-        Pass other = TestCell.await(barrier(2).enterAsync().future());
-        assertEquals(other.round(), TestCell.await(alone.future()).round());
+        cell.stopLeader();
+        Pass other = result(barrier(2).enterAsync().future());
+        assertEquals(other.round(), result(alone.future()).round());
     }
 
     @Test
     void leavingDoesNotWaitForDeadMembers() throws Exception {
-        Vertx process = Vertx.vertx();
-        Waiting<Pass> mortal =
-                DistributedDoubleBarrier.of(mortalSession(process), NAME, 2).enterAsync();
-        Pass mine = TestCell.await(barrier(2).enterAsync().future());
-        TestCell.await(mortal.future());
-        TestCell.await(process.close());
-        TestCell.await(mine.leaveAsync().future());
+        Session mortal = session(60_000);
+        Waiting<Pass> entering = DistributedDoubleBarrier.of(mortal, NAME, 2).enterAsync();
+        Pass mine = result(barrier(2).enterAsync().future());
+        result(entering.future());
+        cell.expire(mortal);
+        result(mine.leaveAsync().future());
         Waiting<Pass> next = barrier(2).enterAsync();
-        Pass other = TestCell.await(barrier(2).enterAsync().future());
+        Pass other = result(barrier(2).enterAsync().future());
         assertTrue(other.round() > mine.round());
-        assertEquals(other.round(), TestCell.await(next.future()).round());
+        assertEquals(other.round(), result(next.future()).round());
     }
 
     @Test
     void aCancelledMemberDoesNotCountAndAnExtraOneWaitsForTheNextRound() {
         Waiting<Pass> cancelled = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 1);
-        TestCell.await(cancelled.cancel());
-        TestCell.failure(CancellationException.class, cancelled.future());
+        result(cancelled.cancel());
+        failure(CancellationException.class, cancelled.future());
         awaitChildren(NAME + "/in", 0);
         Waiting<Pass> first = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 1);
-        Pass second = TestCell.await(barrier(2).enterAsync().future());
+        Pass second = result(barrier(2).enterAsync().future());
         Waiting<Pass> third = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 3);
         Waiting<Pass> fourth = barrier(2).enterAsync();
         awaitChildren(NAME + "/in", 4);
         assertFalse(third.future().isComplete() || fourth.future().isComplete());
-        TestCell.await(first.future()).leaveAsync();
+        result(first.future()).leaveAsync();
         second.leaveAsync();
-        long next = TestCell.await(third.future()).round();
+        long next = result(third.future()).round();
         assertTrue(next > second.round());
-        assertEquals(next, TestCell.await(fourth.future()).round());
+        assertEquals(next, result(fourth.future()).round());
     }
 
     @Test
     void aSessionThatEndsEndsTheWaitAndTheRound() throws Exception {
         Session ending = session(12_000);
         Waiting<Pass> mine = DistributedDoubleBarrier.of(ending, NAME, 2).enterAsync();
-        Pass other = TestCell.await(barrier(2).enterAsync().future());
+        Pass other = result(barrier(2).enterAsync().future());
         CountDownLatch lost = new CountDownLatch(1);
-        TestCell.await(mine.future()).onLost(reason -> lost.countDown());
+        result(mine.future()).onLost(reason -> lost.countDown());
         Waiting<Pass> next = DistributedDoubleBarrier.of(ending, NAME, 2).enterAsync();
-        TestCell.await(ending.close());
+        result(ending.close());
         assertTrue(lost.await(60, TimeUnit.SECONDS));
         assertEquals(
                 "session-closed",
-                TestCell.failure(LockServiceException.class, next.future()).code());
-        TestCell.await(other.leaveAsync().future());
+                failure(LockServiceException.class, next.future()).code());
+        result(other.leaveAsync().future());
         assertThrows(IllegalArgumentException.class, () -> barrier(101));
     }
 }

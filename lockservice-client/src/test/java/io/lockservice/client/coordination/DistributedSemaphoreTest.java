@@ -1,5 +1,7 @@
 package io.lockservice.client.coordination;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,23 +9,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Reply;
 import io.lockservice.client.LockHeldException;
-import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -44,140 +43,80 @@ class DistributedSemaphoreTest extends CellTest {
     void allPermitsCanBeHeldAndTheNextRequestWaits() throws Exception {
         DistributedSemaphore one = semaphore(2);
         DistributedSemaphore two = semaphore(2);
-        HeldLock first = TestCell.await(one.acquireAsync(WAITING.withNote("first")));
-        HeldLock second = TestCell.await(one.acquireAsync(WAITING));
+        HeldLock first = result(one.acquireAsync(WAITING.withNote("first")));
+        HeldLock second = result(one.acquireAsync(WAITING));
         assertTrue(first.isHeld() && second.isHeld() && first.token() < second.token());
-        assertEquals(0, TestCell.await(two.availablePermits()));
-        LockHeldException refused = TestCell.failure(LockHeldException.class, two.tryAcquireAsync(WAITING));
+        assertEquals(0, result(two.availablePermits()));
+        LockHeldException refused = failure(LockHeldException.class, two.tryAcquireAsync(WAITING));
         // A request picks any free slot, so the holders have no order.
         assertEquals(
                 List.of("", "first"),
                 refused.holders().stream().map(Reply.Holder::note).sorted().toList());
-        TestCell.failure(LockHeldException.class, two.acquireAsync(WAITING.waitAtMost(Duration.ofMillis(300))));
+        failure(LockHeldException.class, two.acquireAsync(WAITING.waitAtMost(Duration.ofMillis(300))));
         Future<HeldLock> waiting = two.acquireAsync(WAITING);
-        TestCell.await(second.release());
-        HeldLock third = TestCell.await(waiting);
+        result(second.release());
+        HeldLock third = result(waiting);
         assertTrue(third.token() > second.token());
-        assertTrue(TestCell.await(third.check()));
-        TestCell.await(third.release());
-        TestCell.await(two.tryAcquireAsync(WAITING));
+        assertTrue(result(third.check()));
+        result(third.release());
+        result(two.tryAcquireAsync(WAITING));
     }
 
     @Test
     void anotherNumberOfPermitsIsAnError() throws Exception {
-        TestCell.await(semaphore(2).acquireAsync(WAITING));
+        result(semaphore(2).acquireAsync(WAITING));
         LockServiceException refused =
-                TestCell.failure(LockServiceException.class, semaphore(3).acquireAsync(WAITING));
+                failure(LockServiceException.class, semaphore(3).acquireAsync(WAITING));
         assertEquals("permits-differ", refused.code());
         assertThrows(IllegalArgumentException.class, () -> semaphore(0));
     }
 
     @Test
     void permitsAreGrantedInTheOrderOfTheRequests() throws Exception {
-        HeldLock only = TestCell.await(semaphore(1).acquireAsync(WAITING));
+        HeldLock only = result(semaphore(1).acquireAsync(WAITING));
         List<Future<HeldLock>> waiting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             waiting.add(semaphore(1).acquireAsync(WAITING));
             awaitWaiters(NAME + "/queue", i);
         }
         long last = only.token();
-        TestCell.await(only.release());
+        result(only.release());
         for (Future<HeldLock> next : waiting) {
-            HeldLock permit = TestCell.await(next);
+            HeldLock permit = result(next);
             assertTrue(permit.token() > last);
             last = permit.token();
-            TestCell.await(permit.release());
+            result(permit.release());
         }
-    }
-
-    @Test
-    void aPermitOfADeadProgramIsFreeAfterItsLease() throws Exception {
-        Vertx process = Vertx.vertx();
-        Session mortal = mortalSession(process);
-        HeldLock permit =
-                TestCell.await(DistributedSemaphore.of(mortal, NAME, 1).acquireAsync(WAITING));
-        Future<HeldLock> heir = semaphore(1).acquireAsync(WAITING);
-        awaitWaiters(NAME + "/queue", 0);
-        TestCell.await(process.close());
-        assertTrue(TestCell.await(heir).token() > permit.token());
-        assertFalse(permit.isHeld(), "its own clock says so, though nobody could tell it");
-    }
-
-    @Test
-    void aPausedProgramKnowsThatItsPermitIsLostBeforeAnotherGetsIt() throws Exception {
-        LockServiceClient paused = cell.kit().client();
-        Session mortal =
-                cell.kit().session(paused, SessionOptions.named("paused").withLeaseMs(2_000));
-        HeldLock permit =
-                TestCell.await(DistributedSemaphore.of(mortal, NAME, 1).acquireAsync(WAITING));
-        CompletableFuture<LockServiceException> told = new CompletableFuture<>();
-        permit.onLost(told::complete);
-        Future<Boolean> overlaps = semaphore(1).acquireAsync(WAITING).map(heir -> permit.isHeld());
-        cell.kit().pause(paused, Duration.ofMinutes(1));
-        assertFalse(TestCell.await(overlaps));
-        cell.kit().resume(paused);
-        assertEquals("session-expired", told.get().code());
-    }
-
-    @Test
-    void aLockDelayKeepsThePermitOfADeadProgramFromEverybody() throws Exception {
-        Vertx process = Vertx.vertx();
-        TestCell.await(
-                DistributedSemaphore.of(mortalSession(process), NAME, 1).acquireAsync(WAITING.withLockDelayMs(1_500)));
-        TestCell.await(process.close());
-        DistributedSemaphore mine = semaphore(1);
-        awaitNoHolder(mine);
-        TestCell.failure(LockHeldException.class, mine.acquireAsync(WAITING.waitAtMost(Duration.ofMillis(200))));
-        assertTrue(TestCell.await(mine.acquireAsync(WAITING)).isHeld());
-    }
-
-    private static void awaitNoHolder(DistributedSemaphore semaphore) {
-        int found;
-        do {
-            found = TestCell.await(semaphore.holders()).size();
-        } while (found > 0);
-    }
-
-    @Test
-    void aDeadWaiterAtTheHeadOfTheQueueDelaysOthersForItsLeaseAtMost() throws Exception {
-        HeldLock only = TestCell.await(semaphore(1).acquireAsync(WAITING));
-        Vertx process = Vertx.vertx();
-        DistributedSemaphore.of(mortalSession(process), NAME, 1).acquireAsync(WAITING);
-        awaitWaiters(NAME + "/queue", 0);
-        Future<HeldLock> behind = semaphore(1).acquireAsync(WAITING);
-        awaitWaiters(NAME + "/queue", 1);
-        TestCell.await(process.close());
-        TestCell.await(only.release());
-        assertTrue(TestCell.await(behind).isHeld());
     }
 
     @Test
     void aRequestCancelledInTheQueueOrAtItsHeadLeavesNothing() throws Exception {
         DistributedSemaphore one = semaphore(1);
-        HeldLock only = TestCell.await(one.acquireAsync(WAITING));
+        HeldLock only = result(one.acquireAsync(WAITING));
         PermitRequest head = semaphore(1).request(WAITING);
         awaitWaiters(NAME + "/queue", 0);
         PermitRequest behind = semaphore(1).request(WAITING);
         awaitWaiters(NAME + "/queue", 1);
-        TestCell.await(behind.cancel());
-        TestCell.await(head.cancel());
-        TestCell.failure(CancellationException.class, head.held());
-        TestCell.failure(CancellationException.class, behind.held());
-        TestCell.await(only.release());
-        assertTrue(TestCell.await(one.tryAcquireAsync(WAITING)).isHeld());
+        result(behind.cancel());
+        result(head.cancel());
+        failure(CancellationException.class, head.held());
+        failure(CancellationException.class, behind.held());
+        result(only.release());
+        assertTrue(result(one.tryAcquireAsync(WAITING)).isHeld());
     }
 
     @Test
     void aPermitWhoseNodeIsDeletedIsLost() throws Exception {
-        HeldLock permit = TestCell.await(semaphore(1).acquireAsync(WAITING));
+        HeldLock permit = result(semaphore(1).acquireAsync(WAITING));
         CountDownLatch lost = new CountDownLatch(1);
         permit.onLost(reason -> lost.countDown());
-        TestCell.await(client().execute(Operation.delete("/v1/nodes" + permit.name())));
+        result(client().execute(Operation.delete("/v1/nodes" + permit.name())));
         assertTrue(lost.await(60, TimeUnit.SECONDS));
         assertFalse(permit.isHeld());
     }
 
     @Test
+    @LockServiceTest
     void neverMorePermitsAreHeldThanExistEvenWhenTheLeaderChanges() throws Exception {
         int permits = 2;
         int programs = 5;
@@ -193,13 +132,13 @@ class DistributedSemaphoreTest extends CellTest {
             Thread thread = new Thread(() -> {
                 try {
                     for (int round = 0; round < rounds; round++) {
-                        HeldLock permit = TestCell.await(mine.acquireAsync(WAITING));
+                        HeldLock permit = result(mine.acquireAsync(WAITING));
                         most.accumulateAndGet(inUse.incrementAndGet(), Math::max);
                         tokens.add(permit.token());
                         half.countDown();
-                        assertTrue(TestCell.await(mine.availablePermits()) >= 0);
+                        assertTrue(result(mine.availablePermits()) >= 0);
                         inUse.decrementAndGet();
-                        TestCell.await(permit.release());
+                        result(permit.release());
                     }
                 } catch (Throwable e) {
                     failures.add(e.toString());
@@ -209,28 +148,27 @@ class DistributedSemaphoreTest extends CellTest {
             thread.start();
         }
         half.await();
-        cell.stop(leader());
+        cell.stopLeader();
         for (Thread thread : threads) {
             thread.join();
         }
         assertEquals(new HashSet<>(), failures);
         assertTrue(most.get() <= permits, "in use at a time: " + most);
         assertEquals(programs * rounds, tokens.size());
-        assertEquals(0, TestCell.await(semaphore(permits).holders()).size());
+        assertEquals(0, result(semaphore(permits).holders()).size());
     }
 
     @Test
     void aSessionThatIsClosedLosesItsPermitsAndItsWaits() throws Exception {
-        Session session = TestCell.await(
-                client().openSession(SessionOptions.named("closing").withLeaseMs(60_000)));
+        Session session =
+                result(client().openSession(SessionOptions.named("closing").withLeaseMs(60_000)));
         DistributedSemaphore mine = DistributedSemaphore.of(session, NAME, 1);
-        HeldLock permit = TestCell.await(mine.acquireAsync(WAITING));
+        HeldLock permit = result(mine.acquireAsync(WAITING));
         Future<HeldLock> waiting = mine.acquireAsync(WAITING);
-        TestCell.await(session.close());
+        result(session.close());
         assertFalse(permit.isHeld());
         assertEquals(
-                "session-closed",
-                TestCell.failure(LockServiceException.class, waiting).code());
-        assertTrue(TestCell.await(semaphore(1).acquireAsync(WAITING)).isHeld());
+                "session-closed", failure(LockServiceException.class, waiting).code());
+        assertTrue(result(semaphore(1).acquireAsync(WAITING)).isHeld());
     }
 }

@@ -1,5 +1,8 @@
 package io.lockservice.client.coordination;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,10 +13,9 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.node.Handle;
 import io.lockservice.client.node.OpenOptions;
-import io.vertx.core.Vertx;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -57,33 +59,33 @@ class GroupMembershipTest extends CellTest {
 
     @Test
     void aWatchReportsMembersThatJoinAndLeave() throws Exception {
-        Membership a = TestCell.await(group().join(session(12_000), "a", Buffer.buffer("1")));
+        Membership a = result(group().join(session(12_000), "a", Buffer.buffer("1")));
         assertTrue(a.isMember());
         assertEquals(
                 "member-exists",
-                TestCell.failure(LockServiceException.class, group().join(session(12_000), "a", Buffer.buffer("2")))
+                failure(LockServiceException.class, group().join(session(12_000), "a", Buffer.buffer("2")))
                         .code());
         MemberWatch watch = group().watch(new Told());
         assertEquals("+a=1", next(told));
-        Membership b = TestCell.await(group().join(session(12_000), "b", Buffer.buffer("2")));
+        Membership b = result(group().join(session(12_000), "b", Buffer.buffer("2")));
         assertEquals("+b=2", next(told));
-        TestCell.await(a.setData(Buffer.buffer("3")));
+        result(a.setData(Buffer.buffer("3")));
         assertEquals("~a=3", next(told));
-        List<Member> members = TestCell.await(group().members());
+        List<Member> members = result(group().members());
         assertEquals(List.of("a", "b"), members.stream().map(Member::id).toList());
         assertEquals(a.token(), members.get(0).token());
-        TestCell.await(a.leave());
+        result(a.leave());
         assertFalse(a.isMember());
         assertEquals("-a=3", next(told));
         assertEquals(
                 "membership-lost",
-                TestCell.failure(LockServiceException.class, a.setData(Buffer.buffer("4")))
+                failure(LockServiceException.class, a.setData(Buffer.buffer("4")))
                         .code());
-        Membership again = TestCell.await(group().join(session(12_000), "a", Buffer.buffer("5")));
+        Membership again = result(group().join(session(12_000), "a", Buffer.buffer("5")));
         assertTrue(again.token() > a.token());
         assertEquals("+a=5", next(told));
-        TestCell.await(watch.shutdown());
-        TestCell.await(b.leave());
+        result(watch.shutdown());
+        result(b.leave());
         assertTrue(told.isEmpty());
         assertThrows(IllegalArgumentException.class, () -> group().join(session(12_000), "a/b", Buffer.buffer()));
     }
@@ -91,35 +93,34 @@ class GroupMembershipTest extends CellTest {
     @Test
     void aWatchReportsAMemberWhoseFileOutlastsItsSession() throws Exception {
         Session member = session(12_000);
-        TestCell.await(group().join(member, "a", Buffer.buffer("1")));
-        TestCell.await(Handle.open(session(12_000), GROUP + "/a", OpenOptions.reading())
-                .future());
+        result(group().join(member, "a", Buffer.buffer("1")));
+        result(Handle.open(session(12_000), GROUP + "/a", OpenOptions.reading()).future());
         new MemberWatch(group(), client(), new Told(), 50).start();
         assertEquals("+a=1", next(told));
-        TestCell.await(member.shutdown());
+        result(member.shutdown());
         assertEquals("-a=1", next(told));
     }
 
     @Test
+    @LockServiceTest
     void aWatchReportsDeadMembersAfterAChangeOfLeader() throws Exception {
         group().watch(new Told());
-        Vertx process = Vertx.vertx();
-        Session mortal = mortalSession(process);
-        Membership membership = TestCell.await(group().join(mortal, "mortal", Buffer.buffer("x")));
+        Session mortal = session(60_000);
+        Membership membership = result(group().join(mortal, "mortal", Buffer.buffer("x")));
         assertEquals("+mortal=x", next(told));
-        cell.stop(leader());
-        TestCell.await(group().join(session(12_000), "other", Buffer.buffer("y")));
+        cell.stopLeader();
+        result(group().join(session(12_000), "other", Buffer.buffer("y")));
         assertEquals("+other=y", next(told));
-        TestCell.await(process.close());
+        cell.expire(mortal);
         assertEquals("-mortal=x", next(told));
-        assertFalse(membership.isMember());
+        until("the member knows of its end", () -> !membership.isMember());
     }
 
     @Test
     void aStandingMemberComesBackWithALargerTokenAndSaysWhatItLost() throws Exception {
         BlockingQueue<String> own = new LinkedBlockingQueue<>();
         BlockingQueue<Membership> memberships = new LinkedBlockingQueue<>();
-        SessionOptions options = SessionOptions.named("standing").withLeaseMs(1_000);
+        SessionOptions options = SessionOptions.named("standing");
         StandingMembership standing = group().keepJoined(
                         "s", Buffer.buffer("1"), options, new StandingMembership.Listener() {
                             @Override
@@ -135,18 +136,18 @@ class GroupMembershipTest extends CellTest {
                         });
         assertEquals("joined", next(own));
         long first = memberships.remove().token();
-        TestCell.await(standing.setData(Buffer.buffer("2")));
+        result(standing.setData(Buffer.buffer("2")));
         Session ended = standing.membership().orElseThrow().session();
-        TestCell.await(client().execute(Operation.delete("/v1/sessions/" + ended.id())));
+        result(client().execute(Operation.delete("/v1/sessions/" + ended.id())));
         assertEquals("session-expired", next(own));
         assertEquals("joined", next(own));
         assertTrue(memberships.remove().token() > first);
-        TestCell.await(client().execute(Operation.delete("/v1/nodes" + GROUP + "/s")));
+        result(client().execute(Operation.delete("/v1/nodes" + GROUP + "/s")));
         assertEquals("membership-lost", next(own));
         assertEquals("joined", next(own));
-        assertEquals("2", TestCell.await(group().members()).get(0).data().toString());
-        TestCell.await(standing.shutdown());
-        assertEquals(List.of(), TestCell.await(group().members()));
+        assertEquals("2", result(group().members()).get(0).data().toString());
+        result(standing.shutdown());
+        assertEquals(List.of(), result(group().members()));
         assertTrue(own.isEmpty() && standing.membership().isEmpty());
     }
 }

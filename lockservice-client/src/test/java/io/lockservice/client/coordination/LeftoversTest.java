@@ -1,6 +1,7 @@
 package io.lockservice.client.coordination;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -139,9 +140,6 @@ class LeftoversTest {
     }
 
     private void awaitNothingLeft(LockServiceClient client) {
-        boolean isLeft;
-        do {
-            isLeft = isLeft(client);
-        } while (isLeft);
+        until("nothing is left", () -> !isLeft(client));
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.client.coordination;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,6 +18,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -78,10 +80,8 @@ class SemaphoreFairnessTest {
         }
         awaitWaiters(session, 1, 10);
         first.release();
-        HeldLock tried = null;
-        while (tried == null) {
-            tried = await(theirs.tryAcquireAsync(PLAIN).otherwiseEmpty());
-        }
+        HeldLock tried = until(
+                "a try succeeds", () -> await(theirs.tryAcquireAsync(PLAIN).otherwiseEmpty()), Objects::nonNull);
         await(tried.release());
         List<Long> tokens = new ArrayList<>();
         waiters.forEach(each -> tokens.add(await(each)));
@@ -140,9 +140,9 @@ class SemaphoreFairnessTest {
     }
 
     private void awaitWaiters(Session asking, int permits, int waiters) {
-        int found;
-        do {
-            found = await(new SemaphoreNodes(name, permits).waiters(asking.client()));
-        } while (found != waiters);
+        until(
+                waiters + " requests wait",
+                () -> await(new SemaphoreNodes(name, permits).waiters(asking.client())),
+                found -> found == waiters);
     }
 }

@@ -1,5 +1,8 @@
 package io.lockservice.client.credentials;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,7 +13,6 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
 import io.vertx.core.Vertx;
@@ -65,7 +67,7 @@ class HttpsTest {
     @AfterEach
     void close() {
         clients.forEach(LockServiceClient::close);
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 
     private CertificateDirectory certificates(String name, Clock clock, String host) {
@@ -84,7 +86,7 @@ class HttpsTest {
     }
 
     private static JsonNode ask(LockServiceClient client) {
-        return TestCell.await(client.execute(READ)).json();
+        return result(client.execute(READ)).json();
     }
 
     private static void assertAnswer(JsonNode answer, String client, String authorization, Way way) {
@@ -95,8 +97,8 @@ class HttpsTest {
 
     private void assertRefused(ClientOptions options, String reason) {
         for (Way way : Way.values()) {
-            NoLeaderException refused = TestCell.failure(
-                    NoLeaderException.class, client(options, way).execute(WRITE));
+            NoLeaderException refused =
+                    failure(NoLeaderException.class, client(options, way).execute(WRITE));
             assertTrue(String.valueOf(refused.getMessage()).contains(reason), refused::toString);
         }
     }
@@ -165,15 +167,15 @@ class HttpsTest {
 
     @Test
     void aMixUpOfHttpAndHttpsIsExplained() {
-        HttpServer plain = TestCell.await(vertx.createHttpServer()
+        HttpServer plain = result(vertx.createHttpServer()
                 .requestHandler(request ->
                         request.response().setStatusCode(400).end("Client sent an HTTP request to an HTTPS server."))
                 .listen(0, "127.0.0.1"));
         assertRefused(ClientOptions.of("https://127.0.0.1:" + plain.actualPort()), "does not use TLS; write http://");
         for (Way way : Way.values()) {
             LockServiceClient client = client(ClientOptions.of("http://127.0.0.1:" + plain.actualPort()), way);
-            String message = TestCell.failure(RuntimeException.class, client.execute(READ))
-                    .toString();
+            String message =
+                    failure(RuntimeException.class, client.execute(READ)).toString();
             assertTrue(message.contains("uses TLS; write https:// instead of http://"), message);
         }
     }
@@ -181,7 +183,7 @@ class HttpsTest {
     @Test
     void aRedirectToHttpIsNotFollowed() {
         List<String> heard = new CopyOnWriteArrayList<>();
-        HttpServer plain = TestCell.await(vertx.createHttpServer()
+        HttpServer plain = result(vertx.createHttpServer()
                 .requestHandler(request -> {
                     heard.add(request.uri());
                     request.response().end();
@@ -190,7 +192,7 @@ class HttpsTest {
         SecureReplica replica = new SecureReplica(vertx, files);
         replica.redirectTo("http://127.0.0.1:" + plain.actualPort());
         for (Way way : Way.values()) {
-            TestCell.failure(
+            failure(
                     RuntimeException.class,
                     client(
                                     ClientOptions.of(replica.url())
@@ -221,11 +223,11 @@ class HttpsTest {
         Files.copy(files.certificate("billing"), own, StandardCopyOption.REPLACE_EXISTING);
         Files.copy(files.key("billing"), key, StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(token, "new");
-        JsonNode answer = ask(client);
-        while (!answer.path("client").asText().equals("CN=billing")
-                || !answer.path("authorization").asText().equals("Bearer new")) {
-            answer = ask(client);
-        }
+        until(
+                "the client uses the new files",
+                () -> ask(client),
+                answer -> answer.path("client").asText().equals("CN=billing")
+                        && answer.path("authorization").asText().equals("Bearer new"));
     }
 
     @Test

@@ -1,8 +1,9 @@
 package io.lockservice.client.credentials;
 
+import static io.lockservice.process.Waiting.result;
+
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.text.HostPort;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
@@ -17,7 +18,6 @@ import io.vertx.core.net.PemTrustOptions;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class SecureReplica {
                 .setKeyCertOptions(keys(certificates))
                 .setTrustOptions(new PemTrustOptions()
                         .addCertPath(certificates.authority().toString()));
-        server = await(vertx.createHttpServer(options)
+        server = result(vertx.createHttpServer(options)
                 .webSocketHandshakeHandler(this::upgrade)
                 .webSocketHandler(this::channel)
                 .requestHandler(this::http)
@@ -128,14 +128,6 @@ public final class SecureReplica {
                     .getName();
         } catch (SSLPeerUnverifiedException e) {
             return "nobody";
-        }
-    }
-
-    private static <T> T await(Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
-        } catch (Exception e) {
-            throw new AssertionError(e);
         }
     }
 }

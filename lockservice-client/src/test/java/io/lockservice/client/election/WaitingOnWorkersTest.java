@@ -1,10 +1,10 @@
 package io.lockservice.client.election;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -32,8 +32,8 @@ class WaitingOnWorkersTest extends CellTest {
                 leads.fail(e);
             }
         });
-        assertTrue(TestCell.await(leads.future()).isLeader());
-        TestCell.await(vertx.close());
+        assertTrue(result(leads.future()).isLeader());
+        result(vertx.close());
     }
 
     /** Like a virtual thread of Vert.x, this thread has a context, but Vert.x did not create it. */
@@ -44,7 +44,7 @@ class WaitingOnWorkersTest extends CellTest {
         Future<Void> never = Promise.<Void>promise().future();
         new Thread(() -> ((ContextInternal) worker).dispatch(ignored -> returned.complete(client.awaitClosed(never))))
                 .start();
-        assertTrue(TestCell.await(returned.future()));
-        TestCell.await(vertx.close());
+        assertTrue(result(returned.future()));
+        result(vertx.close());
     }
 }

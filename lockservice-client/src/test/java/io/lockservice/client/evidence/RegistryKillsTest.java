@@ -1,8 +1,9 @@
 package io.lockservice.client.evidence;
 
+import static io.lockservice.process.Waiting.result;
+
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.process.CellProcesses;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ final class RegistryKillsTest {
                 programs.start();
                 NameRegistry registry = NameRegistry.of(
                         client, SessionOptions.named("observer").withLeaseMs(RegistryRounds.LEASE_MS), 8);
-                TestCell.await(registry.resolve(InstancePrograms.SERVICE));
+                result(registry.resolve(InstancePrograms.SERVICE));
                 try (Observers observers = new Observers(cell, InstancePrograms.SERVICE, registry)) {
                     observers.start();
                     run(new RegistryRounds(cell, ledger, programs, observers, registry, new Random(SEED)));

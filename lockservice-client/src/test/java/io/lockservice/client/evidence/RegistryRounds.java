@@ -1,5 +1,7 @@
 package io.lockservice.client.evidence;
 
+import static io.lockservice.process.Waiting.until;
+
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
@@ -10,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class RegistryRounds {
     static final long LEASE_MS = 2_000;
     static final long MAX_STALE_MS = 2_000;
-    private static final long PATIENCE_NANOS = ms(60_000);
-    private static final long POLL_NANOS = ms(10);
+    private static final long MEMORY_NANOS = ms(60_000);
+
     private static final int MOST_WRONG = 20;
 
     private final CellProcesses cell;
@@ -248,34 +250,27 @@ final class RegistryRounds {
     // When an instance ends
 
     private LeaseProbe probe(InstancePrograms.Running victim) throws InterruptedException {
-        String session = null;
-        long endNanos = System.nanoTime() + PATIENCE_NANOS;
-        while (session == null) {
-            session = observers.session(victim.instance());
-            beforeTheEnd(endNanos, victim.instance() + " is not shown by HTTP");
-        }
+        String session = until(
+                        "HTTP shows " + victim.instance(),
+                        () -> Optional.ofNullable(observers.session(victim.instance())),
+                        Optional::isPresent)
+                .orElseThrow();
         return new LeaseProbe(cell, session).start();
     }
 
     private void awaitGone(InstancePrograms.Running victim, LeaseProbe probe) {
         awaitEnd(probe);
         long fromNanos = System.nanoTime();
-        long endNanos = fromNanos + PATIENCE_NANOS;
-        while (true) {
-            Map<Observation.View, Observation> last = observers.lastSince(fromNanos);
-            if (last.size() == views() && last.values().stream().noneMatch(seen -> shows(seen, victim.instance()))) {
-                break;
-            }
-            beforeTheEnd(endNanos, victim.instance() + " is still shown: " + last);
-        }
+        until(
+                victim.instance() + " is gone",
+                () -> observers.lastSince(fromNanos),
+                last -> last.size() == views()
+                        && last.values().stream().noneMatch(seen -> shows(seen, victim.instance())));
         note(victim.instance() + " is gone");
     }
 
     private void awaitEnd(LeaseProbe probe) {
-        long endNanos = System.nanoTime() + PATIENCE_NANOS;
-        while (probe.probes().stream().noneMatch(each -> each.remainingMs() < 0)) {
-            beforeTheEnd(endNanos, "a session does not end: " + probe.probes());
-        }
+        until("the session ends", probe::probes, all -> all.stream().anyMatch(each -> each.remainingMs() < 0));
     }
 
     private static boolean shows(Observation seen, KnownInstance instance) {
@@ -308,13 +303,10 @@ final class RegistryRounds {
     private Set<KnownInstance> awaitRight() {
         Set<KnownInstance> right = Set.copyOf(ledger.present());
         long fromNanos = System.nanoTime();
-        long endNanos = fromNanos + PATIENCE_NANOS;
-        boolean isRight = false;
-        while (!isRight) {
-            Map<Observation.View, Observation> last = observers.lastSince(fromNanos);
-            isRight = last.size() == views() && last.values().stream().allMatch(seen -> isRight(seen, right));
-            beforeTheEnd(endNanos, "the answers do not become right: " + last + ", expected " + right);
-        }
+        until(
+                "all answers are " + right,
+                () -> observers.lastSince(fromNanos),
+                last -> last.size() == views() && last.values().stream().allMatch(seen -> isRight(seen, right)));
         ledger.settled(fromNanos, System.nanoTime());
         return right;
     }
@@ -337,7 +329,7 @@ final class RegistryRounds {
             throw new AssertionError(wrong.size() + " answers are wrong, the first of them:\n"
                     + String.join("\n", wrong.subList(0, Math.min(MOST_WRONG, wrong.size()))));
         }
-        ledger.forgetBefore(happened.nanos() - PATIENCE_NANOS);
+        ledger.forgetBefore(happened.nanos() - MEMORY_NANOS);
     }
 
     private static boolean isRight(Observation seen, Set<KnownInstance> right) {
@@ -375,13 +367,6 @@ final class RegistryRounds {
                     .max()
                     .ifPresent(longest -> durations.add("longest call of a copy in a round", longest));
         }
-    }
-
-    private static void beforeTheEnd(long endNanos, String what) {
-        if (System.nanoTime() - endNanos > 0) {
-            throw new AssertionError(what);
-        }
-        LockSupport.parkNanos(POLL_NANOS);
     }
 
     private void note(String what) {

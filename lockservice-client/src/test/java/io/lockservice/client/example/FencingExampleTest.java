@@ -1,5 +1,6 @@
 package io.lockservice.client.example;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.fencing.FencingPolicy;
 import io.lockservice.client.fencing.FileTokenStore;
 import io.lockservice.client.fencing.JdkSequencerFilter;
@@ -19,6 +19,7 @@ import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.shedlock.FencedSimpleLock;
 import io.lockservice.client.shedlock.LockServiceLockProvider;
+import io.lockservice.client.testkit.LockServiceCell;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -64,9 +65,9 @@ class FencingExampleTest {
         TokenGuard guard = TokenGuard.inMemory();
         FencingPolicy policy = FencingPolicy.forWrites(guard, "/ls/test/app/primary");
         Vertx vertx = Vertx.vertx();
-        try (TestCell cell = new TestCell();
+        try (LockServiceCell cell = LockServiceCell.builder().replicas(1).start();
                 LockServiceClient client = LockServiceClient.connect(cell.urls())) {
-            HeldLock lock = TestCell.await(client.openSession(SessionOptions.named("caller"))
+            HeldLock lock = result(client.openSession(SessionOptions.named("caller"))
                     .compose(session ->
                             DistributedLock.of(session).acquireAsync("/ls/test/app/primary", LockOptions.exclusive())));
             FencingPolicy asking = policy.confirmedBy(client);
@@ -75,7 +76,7 @@ class FencingExampleTest {
                         VertxSequencerFilter.sequencer(request).orElseThrow().token();
                 request.response().end("written with token " + token);
             };
-            int vertxPort = TestCell.await(vertx.createHttpServer()
+            int vertxPort = result(vertx.createHttpServer()
                             .requestHandler(VertxSequencerFilter.before(writing, asking))
                             .listen(0, "127.0.0.1"))
                     .actualPort();
@@ -83,12 +84,12 @@ class FencingExampleTest {
             int jdkPort = server.getAddress().getPort();
             assertEquals("written with token " + lock.token(), put(200, vertxPort, lock.sequencer()));
             assertEquals("", put(204, jdkPort, lock.sequencer()));
-            TestCell.await(lock.release());
+            result(lock.release());
             put(412, vertxPort, lock.sequencer());
             put(412, jdkPort, lock.sequencer());
             server.stop(0);
         } finally {
-            TestCell.await(vertx.close());
+            result(vertx.close());
         }
     }
 
@@ -118,12 +119,12 @@ class FencingExampleTest {
         Handler<HttpServerRequest> handler = request -> request.response().end();
         Vertx vertx = Vertx.vertx();
         vertx.createHttpServer().requestHandler(VertxSequencerFilter.before(handler, policy));
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 
     @Test
     void aTaskReadsItsToken() {
-        try (TestCell cell = new TestCell();
+        try (LockServiceCell cell = LockServiceCell.builder().replicas(1).start();
                 LockServiceClient client = LockServiceClient.connect(cell.urls())) {
             LockServiceLockProvider provider = LockServiceLockProvider.of(client, "host-a");
             LockConfiguration nightly =

@@ -1,5 +1,6 @@
 package io.lockservice.client.example;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +10,6 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.coordination.AtomicCounter;
 import io.lockservice.client.coordination.AtomicRegister;
 import io.lockservice.client.coordination.DistributedBarrier;
@@ -38,6 +38,7 @@ import io.lockservice.client.lock.SharedLock;
 import io.lockservice.client.shard.ShardOptions;
 import io.lockservice.client.shard.ShardOwner;
 import io.lockservice.client.shard.ShardOwnership;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
 import io.vertx.core.Future;
@@ -69,13 +70,13 @@ class RecipesExampleTest extends CellTest {
                     System.out.println("write with token " + lock.token());
                     return lock.release();
                 });
-        TestCell.await(done);
+        result(done);
         SharedLock table = SharedLock.of(session, "/ls/local/app/table");
         Future<HeldLock> reading = table.read().acquireAsync();
         Future<HeldLock> writing = reading.compose(HeldLock::release)
                 .compose(ignored ->
                         table.write().acquireAsync(LockOptions.exclusive().waitAtMost(Duration.ofSeconds(10))));
-        assertTrue(TestCell.await(writing).isHeld());
+        assertTrue(result(writing).isHeld());
         DistributedSemaphore connections = DistributedSemaphore.of(session, "/ls/local/app/connections", 5);
         Future<Void> used = connections
                 .acquireAsync(PermitOptions.defaults().withNote("import"))
@@ -83,7 +84,7 @@ class RecipesExampleTest extends CellTest {
                     System.out.println("import with token " + permit.token());
                     return permit.release();
                 });
-        TestCell.await(used);
+        result(used);
         printed.await("write with token");
         printed.await("import with token");
     }
@@ -126,12 +127,13 @@ class RecipesExampleTest extends CellTest {
                 ElectionOptions.named("host-a").withNote("10.0.0.7:8080"));
         printed.await("I lead");
         Future<Optional<Leader>> leader = LeaderElection.currentLeader(client, "/ls/local/app/leader");
-        assertEquals("10.0.0.7:8080", TestCell.await(leader).orElseThrow().note());
+        assertEquals("10.0.0.7:8080", result(leader).orElseThrow().note());
         election.close();
         printed.await("stop the work");
     }
 
     @Test
+    @LockServiceTest
     void aLatch() throws Exception {
         LockServiceClient client = client();
         LeaderLatch latch = LeaderLatch.of(client, "/ls/local/app/leader", ElectionOptions.named("host-a"));
@@ -156,15 +158,15 @@ class RecipesExampleTest extends CellTest {
         second.start();
         assertTrue(second.await(Duration.ofMillis(10)).isEmpty());
         awaitWaiters("/ls/local/app/leader", 1);
-        List<Participant> participants = TestCell.await(latch.participants());
+        List<Participant> participants = result(latch.participants());
         assertEquals(
                 List.of("host-a", "host-b"),
                 participants.stream().map(Participant::client).toList());
         assertTrue(participants.get(0).isLeader() && !participants.get(1).isLeader());
-        cell.stop(leader());
+        cell.stopLeader();
         latch.close();
         assertFalse(leadership.isLeader() || latch.hasLeadership());
-        Leadership next = TestCell.await(second.whenLeader());
+        Leadership next = result(second.whenLeader());
         assertTrue(next.token() > leadership.token());
         assertThrows(CancellationException.class, () -> latch.await(Duration.ofMinutes(1)));
         printed.await("stop the work");
@@ -177,10 +179,10 @@ class RecipesExampleTest extends CellTest {
         Session session = session(12_000);
         DistributedBarrier gate = DistributedBarrier.of(client, "/ls/local/app/maintenance");
         Future<Boolean> closed = gate.setFor(session);
-        TestCell.await(closed);
+        result(closed);
         Waiting<Void> waiting = gate.whenOpen();
         waiting.future().onSuccess(open -> System.out.println("start"));
-        TestCell.await(gate.remove());
+        result(gate.remove());
         printed.await("start");
     }
 
@@ -198,8 +200,8 @@ class RecipesExampleTest extends CellTest {
                 .await();
         Future<AtomicRegister.Value> fenced =
                 extended.compose(ignored -> config.fencedBy(lock).set("size=4"));
-        assertEquals(1, TestCell.await(number));
-        assertEquals(2, TestCell.await(fenced).generation());
+        assertEquals(1, result(number));
+        assertEquals(2, result(fenced).generation());
     }
 
     @Test
@@ -234,8 +236,8 @@ class RecipesExampleTest extends CellTest {
             System.out.println("my part of round " + pass.round());
             return pass.leaveAsync().future();
         });
-        TestCell.await(others.future()).leaveAsync();
-        TestCell.await(together);
+        result(others.future()).leaveAsync();
+        result(together);
     }
 
     @Test

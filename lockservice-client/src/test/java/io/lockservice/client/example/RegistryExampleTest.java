@@ -1,11 +1,11 @@
 package io.lockservice.client.example;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Balancer;
 import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
@@ -46,7 +46,7 @@ class RegistryExampleTest extends CellTest {
                         .withTags("blue")
                         .withMetadata("zone", "a")
                         .withWeight(2));
-        TestCell.await(web.registered());
+        result(web.registered());
         web.addListener(new RegistrationListener() {
             @Override
             public void lost(Registration registration, LockServiceException reason) {
@@ -55,7 +55,7 @@ class RegistryExampleTest extends CellTest {
         });
         Future<Void> moved = web.update(Instance.at("10.0.0.7", 8081));
         Future<Void> gone = moved.compose(ignored -> web.deregister());
-        TestCell.await(gone);
+        result(gone);
     }
 
     @Test
@@ -65,40 +65,39 @@ class RegistryExampleTest extends CellTest {
                 registry.register("web", "host-a", Instance.at("10.0.0.7", 8080), Health.down("the cache is loading"));
         web.report(Health.UP);
         Future<Void> draining = web.report(Health.draining("stopping"));
-        TestCell.await(draining);
-        assertEquals(List.of(), TestCell.await(registry.resolve("web")).instances());
+        result(draining);
+        assertEquals(List.of(), result(registry.resolve("web")).instances());
     }
 
     @Test
     void aServiceIsResolved() throws Exception {
         LockServiceClient client = client();
         NameRegistry registry = NameRegistry.of(client, "web on host-a");
-        TestCell.await(registry.register("web", "host-a", Instance.at("10.0.0.7", 8080))
-                .registered());
+        result(registry.register("web", "host-a", Instance.at("10.0.0.7", 8080)).registered());
         Balancer balancer = Balancer.nearest("zone", "a", Balancer.weighted());
         Future<Optional<ServiceInstance>> target = registry.resolve("web").map(web -> web.choose(balancer));
-        assertEquals("10.0.0.7:8080", TestCell.await(target).orElseThrow().hostAndPort());
+        assertEquals("10.0.0.7:8080", result(target).orElseThrow().hostAndPort());
         Future<Map<String, Service>> all = registry.resolveAll(List.of("web", "orders", "stock"));
-        assertEquals(3, TestCell.await(all).size());
+        assertEquals(3, result(all).size());
         Service web = registry.resolve("web").await();
         web.addListener(change -> System.out.println("added " + change.added() + ", removed " + change.removed()));
         if (web.ageMs() > 60_000) {
             System.out.println("the cell is unreachable, so these instances may be outdated");
         }
         printed.await("added ");
-        TestCell.await(registry.shutdown());
+        result(registry.shutdown());
     }
 
     @Test
     void httpRequestsByServiceName() {
         LockServiceClient client = client();
         Vertx web = Vertx.vertx();
-        int port = TestCell.await(web.createHttpServer()
+        int port = result(web.createHttpServer()
                         .requestHandler(request -> request.response().end("hello"))
                         .listen(0, "127.0.0.1"))
                 .actualPort();
         NameRegistry registry = NameRegistry.of(client, "web on host-a");
-        TestCell.await(registry.register("web", "host-a", Instance.at("127.0.0.1", port))
+        result(registry.register("web", "host-a", Instance.at("127.0.0.1", port))
                 .registered());
         Vertx vertx = Vertx.vertx();
         HttpClient http = vertx.httpClientBuilder()
@@ -107,8 +106,8 @@ class RegistryExampleTest extends CellTest {
                 .build();
         Future<Buffer> page = http.request(ServiceAddress.of("web").request().setURI("/"))
                 .compose(request -> request.send().compose(response -> response.body()));
-        assertEquals("hello", TestCell.await(page).toString());
-        TestCell.await(vertx.close());
-        TestCell.await(web.close());
+        assertEquals("hello", result(page).toString());
+        result(vertx.close());
+        result(web.close());
     }
 }

@@ -28,7 +28,7 @@ class TestingExampleTest {
             LockServiceClient a = cell.client("a");
             LockServiceClient b = cell.client("b");
             DistributedLock locksOfA =
-                    DistributedLock.of(cell.session(a, SessionOptions.named("a").withLeaseMs(1_000)));
+                    DistributedLock.of(cell.session(a, SessionOptions.named("a").withLeaseMs(4_000)));
             DistributedLock locksOfB = DistributedLock.of(cell.session(b, SessionOptions.named("b")));
             HeldLock first = LockServiceCell.await(locksOfA.acquireAsync("/ls/local/app/job", LockOptions.exclusive()));
             cell.pause(a, Duration.ofMinutes(1));

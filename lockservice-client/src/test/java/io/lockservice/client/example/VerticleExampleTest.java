@@ -1,7 +1,8 @@
 package io.lockservice.client.example;
 
+import static io.lockservice.process.Waiting.result;
+
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.election.ElectionOptions;
 import io.lockservice.client.election.Leadership;
 import io.lockservice.client.testkit.LockServiceTest;
@@ -28,11 +29,11 @@ class VerticleExampleTest {
                     leadership -> new Dispatcher(leadership),
                     new DeploymentOptions(),
                     ElectionOptions.named("host-a"));
-            ElectedVerticle elected = TestCell.await(dispatcher);
+            ElectedVerticle elected = result(dispatcher);
             printed.await("I dispatch, with token ");
             // Vert.x hangs with assertions enabled if it is closed while it deploys a verticle.
-            TestCell.await(elected.undeploy());
-            TestCell.await(vertx.close());
+            result(elected.undeploy());
+            result(vertx.close());
         }
     }
 

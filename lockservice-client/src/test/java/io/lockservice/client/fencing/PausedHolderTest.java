@@ -1,27 +1,25 @@
 package io.lockservice.client.fencing;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.concurrent.CountDownLatch;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,9 +30,6 @@ import org.junit.jupiter.api.Test;
  */
 class PausedHolderTest extends CellTest {
     private static final String LOCK = "/ls/test/app/primary";
-
-    private final Vertx processOfA = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    private final CountDownLatch resumed = new CountDownLatch(1);
 
     @SuppressWarnings("NullAway.Init")
     private Connection database;
@@ -49,33 +44,25 @@ class PausedHolderTest extends CellTest {
     void start() throws Exception {
         database = DriverManager.getConnection("jdbc:h2:mem:");
         FencedDocuments.create(database);
-        clientOfA = LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(processOfA));
-        clientOfB = LockServiceClient.connect(cell.urls());
+        clientOfA = cell.client();
+        clientOfB = client();
     }
 
     @AfterEach
     void stop() throws SQLException {
-        resumed.countDown();
-        clientOfA.close();
-        clientOfB.close();
-        TestCell.await(processOfA.close());
+        cell.close(clientOfA);
         database.close();
     }
 
     private static HeldLock acquired(LockServiceClient client, String name) {
-        return TestCell.await(client.openSession(SessionOptions.named(name).withLeaseMs(1_000))
+        return result(client.openSession(SessionOptions.named(name).withLeaseMs(60_000))
                 .compose(session -> DistributedLock.of(session).acquireAsync(LOCK, LockOptions.exclusive())));
     }
 
     /** A holds the lock, and stops. Its lease runs out, and the cell grants the lock to B. */
     private HeldLock grantedToBWhileAIsPaused() {
-        processOfA.runOnContext(ignored -> {
-            try {
-                resumed.await();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        cell.pause(clientOfA, Duration.ofMinutes(2));
+        clientOfA.sessions().forEach(cell::expire);
         return acquired(clientOfB, "B");
     }
 
@@ -87,7 +74,7 @@ class PausedHolderTest extends CellTest {
         HeldLock b = grantedToBWhileAIsPaused();
         assertTrue(b.isHeld());
         FencedDocuments.writeWithoutFence(database, "plan", "by B");
-        resumed.countDown();
+        cell.resume(clientOfA);
         FencedDocuments.writeWithoutFence(database, "plan", "by A");
         assertEquals("by A", FencedDocuments.read(database, "plan"), "the accident");
     }
@@ -100,8 +87,8 @@ class PausedHolderTest extends CellTest {
         HeldLock b = grantedToBWhileAIsPaused();
         assertTrue(b.token() > a.token());
         FencedDocuments.write(database, "plan", "by B", b.token());
-        resumed.countDown();
-        assertFalse(a.isHeld(), "its own clock says so as soon as it runs again");
+        cell.resume(clientOfA);
+        until("A knows of its loss", () -> !a.isHeld());
         assertThrows(
                 IllegalStateException.class, () -> FencedDocuments.write(database, "plan", "by A, late", a.token()));
         assertEquals("by B", FencedDocuments.read(database, "plan"));
@@ -117,7 +104,7 @@ class PausedHolderTest extends CellTest {
                 FencingPolicy.forWrites(TokenGuard.inMemory(), LOCK).confirmedBy(clientOfB);
         Vertx vertx = Vertx.vertx();
         try {
-            HttpServer server = TestCell.await(vertx.createHttpServer()
+            HttpServer server = result(vertx.createHttpServer()
                     .requestHandler(VertxSequencerFilter.before(
                             request -> request.body().onSuccess(request.response()::end), policy))
                     .listen(0, "127.0.0.1"));
@@ -127,11 +114,11 @@ class PausedHolderTest extends CellTest {
             put(server.actualPort(), madeUp, 412);
             put(server.actualPort(), "x-1-1-1:/ls/elsewhere/app/primary", 412);
             assertEquals("content", put(server.actualPort(), b.sequencer(), 200), "not shut out by what was made up");
-            TestCell.await(b.release());
+            result(b.release());
             JsonObject released = new JsonObject(put(server.actualPort(), b.sequencer(), 412));
             assertEquals("released", released.getString("reason"));
         } finally {
-            TestCell.await(vertx.close());
+            result(vertx.close());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.lockservice.client.fencing;
 
-import io.lockservice.client.cell.TestCell;
+import static io.lockservice.process.Waiting.result;
+
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -17,11 +18,11 @@ class VertxSequencerFilterTest extends FilterContract {
             request.response().end(body);
         });
         HttpServer server = vertx.createHttpServer().requestHandler(VertxSequencerFilter.before(storage, policy));
-        return TestCell.await(server.listen(0, "127.0.0.1")).actualPort();
+        return result(server.listen(0, "127.0.0.1")).actualPort();
     }
 
     @AfterEach
     void stop() {
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 }

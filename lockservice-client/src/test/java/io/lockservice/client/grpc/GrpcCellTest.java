@@ -1,5 +1,8 @@
 package io.lockservice.client.grpc;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
+import static io.lockservice.process.Waiting.untilAsserted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -14,14 +17,13 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.Registrar;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Context;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -52,10 +54,12 @@ final class GrpcCellTest extends CellTest {
     private ManagedChannel web;
 
     @BeforeEach
-    void openAsTheManualDoes() {
-        registrar = new Registrar(cell.kit());
-        LockServiceClient client =
-                closing(LockServiceClient.connect(ClientOptions.of(cell.urls()).operationTimeoutMs(2_000)));
+    void start() {
+        registrar = new Registrar(cell);
+        openAsTheManualDoes(client());
+    }
+
+    private void openAsTheManualDoes(LockServiceClient client) {
         NameRegistry registry = NameRegistry.of(client, "caller on host-a");
         NameResolverProvider provider = LockServiceNameResolverProvider.of(registry);
         NameResolverRegistry.getDefaultRegistry().register(provider);
@@ -88,25 +92,26 @@ final class GrpcCellTest extends CellTest {
 
     @Test
     @Tag("slow")
+    @LockServiceTest
     void aChannelFollowsInstancesThatComeFailDrainAndGoWhileTheLeaderIsKilled() throws Exception {
         awaitAnswers(web, NONE);
         add("a");
         NamedServer b = add("b");
         awaitAnswers(web, "a", "b");
 
-        cell.kit().killLeader();
+        cell.killLeader();
         assertEquals(Set.of("a", "b"), answers(web));
         add("c");
         awaitAnswers(web, "a", "b", "c");
-        cell.kit().repair();
+        cell.repair();
 
         b.kill();
-        cell.kit().killLeader();
+        cell.killLeader();
         awaitAnswers(web, "a", "c");
         registrar.expire("b");
-        cell.kit().repair();
+        cell.repair();
 
-        cell.kit().killLeader();
+        cell.killLeader();
         registrar.drain("a");
         awaitAnswers(web, "c");
         registrar.remove("c");
@@ -118,6 +123,7 @@ final class GrpcCellTest extends CellTest {
 
     @Test
     @Tag("slow")
+    @LockServiceTest
     void aRollingRestartOfTenInstancesLosesNoCall() throws Exception {
         Set<String> up = new HashSet<>();
         for (int i = 0; i < 10; i++) {
@@ -128,7 +134,7 @@ final class GrpcCellTest extends CellTest {
         for (int i = 0; i < 10; i++) {
             String id = "web-" + i;
             if (i == 5) {
-                cell.kit().killLeader();
+                cell.killLeader();
             }
             registrar.drain(id);
             up.remove(id);
@@ -168,7 +174,7 @@ final class GrpcCellTest extends CellTest {
     void aTagSelectsInstancesAndHostNamesWork() throws Exception {
         add("a");
         add("b", JsonObject.of("address", "localhost", "tags", List.of("light blue", "r&d")));
-        TestCell.await(client().execute(Operation.put("/v1/files/ls/local/services/web/by-hand")
+        result(client().execute(Operation.put("/v1/files/ls/local/services/web/by-hand")
                 .withBody(JsonObject.of("address", "no host", "port", 1).toBuffer())));
         awaitAnswers(web, "a", "b");
         awaitAnswers(open("lockservice:///web?tag=light%20blue"), "b");
@@ -199,6 +205,7 @@ final class GrpcCellTest extends CellTest {
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void anIdleChannelWakesUpWhileTheCellIsAway() throws Exception {
         add("a");
         ManagedChannel other = open("lockservice:///web");
@@ -206,21 +213,24 @@ final class GrpcCellTest extends CellTest {
         awaitAnswers(other, "a");
         other.shutdownNow();
         web.enterIdle();
-        cell.kit().replicas().forEach(cell.kit()::kill);
+        cell.replicas().forEach(cell::kill);
         assertEquals(Set.of("a"), answers(web));
         assertFalse(Objects.requireNonNull(names.services().get("web")).isClosed());
-        cell.kit().repair();
+        cell.repair();
         add("b");
         awaitAnswers(web, "a", "b");
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void aChannelThatStartsBeforeTheCellRecovers() throws Exception {
+        NameResolverRegistry.getDefaultRegistry().deregister(registered);
+        openAsTheManualDoes(cell.client("impatient", options -> options.operationTimeoutMs(2_000)));
         add("a");
-        cell.kit().replicas().forEach(cell.kit()::kill);
+        cell.replicas().forEach(cell::kill);
         String failure = call(web);
         assertTrue(failure.startsWith("UNAVAILABLE: cannot ask the cell for web"), failure);
-        cell.kit().repair();
+        cell.repair();
         awaitAnswers(web, "a");
     }
 
@@ -229,7 +239,7 @@ final class GrpcCellTest extends CellTest {
     void aServiceThatTheProgramHasClosedIsResolvedAgain() throws Exception {
         add("a");
         awaitAnswers(web, "a");
-        Service shared = TestCell.await(names.resolve("web"));
+        Service shared = result(names.resolve("web"));
         shared.close();
         add("b");
         awaitAnswers(web, "a", "b");
@@ -266,20 +276,14 @@ final class GrpcCellTest extends CellTest {
     }
 
     private void callWithoutFailureUntil(Set<String> expected) {
-        Set<String> answers;
-        do {
-            answers = answers(web);
+        until(expected + " answer", () -> answers(web), answers -> {
             assertTrue(answers.stream().allMatch(each -> each.startsWith("web-")), answers::toString);
-        } while (!answers.equals(expected));
+            return answers.equals(expected);
+        });
     }
 
     private static void awaitAnswers(ManagedChannel channel, String... expected) {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
-        Set<String> answers;
-        do {
-            answers = answers(channel);
-        } while (!answers.equals(Set.of(expected)) && System.nanoTime() - endNanos < 0);
-        assertEquals(Set.of(expected), answers);
+        untilAsserted(() -> assertEquals(Set.of(expected), answers(channel)));
     }
 
     /** Enough calls to reach each instance. */

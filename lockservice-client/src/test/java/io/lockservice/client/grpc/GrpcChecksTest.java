@@ -1,5 +1,6 @@
 package io.lockservice.client.grpc;
 
+import static io.lockservice.process.Waiting.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -13,7 +14,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
 import io.lockservice.client.testkit.LockServiceCell;
-import io.lockservice.process.Backoff;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -89,10 +89,7 @@ final class GrpcChecksTest {
             register("bare", bare, "grpc", "", "t", "the check got gRPC status 12: the server has no health service");
             register("no-tls", plain, "grpcs", "", "t", "the TLS handshake of the check failed");
             register("only-tls", tls, "grpc", "", "t", "the connection of the check failed, or the reply was not gRPC");
-            Backoff backoff = new Backoff();
-            while (found().containsValue("not checked yet")) {
-                backoff.pause();
-            }
+            until("all are checked", () -> !found().containsValue("not checked yet"));
             assertEquals(expected, found());
         } finally {
             for (Server each : List.of(plain, bare, tls)) {

@@ -1,5 +1,7 @@
 package io.lockservice.client.grpc;
 
+import static io.lockservice.process.Waiting.until;
+
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -11,7 +13,6 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
-import io.lockservice.process.Backoff;
 import java.util.concurrent.Callable;
 
 /** Calls an instance by gRPC until it has left. Returns the first answer and the last. */
@@ -36,11 +37,8 @@ public final class GrpcProgram implements Callable<String> {
             try {
                 String first = ask(channel);
                 registration.deregister().await();
-                Backoff backoff = new Backoff();
-                while (!ask(channel).endsWith("is up")) {
-                    backoff.pause();
-                }
-                return first + ", then " + ask(channel);
+                return first + ", then "
+                        + until("the instance has left", () -> ask(channel), last -> last.endsWith("is up"));
             } finally {
                 channel.shutdownNow();
                 server.kill();

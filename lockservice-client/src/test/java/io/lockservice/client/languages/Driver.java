@@ -1,6 +1,9 @@
 package io.lockservice.client.languages;
 
-import io.lockservice.process.Backoff;
+import static io.lockservice.process.Waiting.until;
+import static io.lockservice.process.Waiting.untilAsserted;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
 import java.io.IOException;
@@ -43,7 +46,6 @@ import java.util.regex.Pattern;
  * <p>The driver of lockctl has only work, elect, register, follow, read, watch and close. It prints no result for register.
  */
 final class Driver implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     final Language language;
     final RunningProgram program;
@@ -70,15 +72,8 @@ final class Driver implements AutoCloseable {
     }
 
     /** Asks again until the result is as wanted. */
-    String askUntil(Predicate<String> isWanted, String... words) throws IOException, InterruptedException {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        for (Backoff backoff = new Backoff(); ; backoff.pause()) {
-            String result = ask(words);
-            if (isWanted.test(result)) {
-                return result;
-            }
-            failAfter(endNanos, "another result of " + List.of(words));
-        }
+    String askUntil(Predicate<String> isWanted, String... words) {
+        return until(language + " has another result of " + List.of(words), () -> ask(words), isWanted);
     }
 
     /** The result of the command with this verb that ends after {@code earlier} others. */
@@ -97,17 +92,14 @@ final class Driver implements AutoCloseable {
 
     /** The first group in the line that begins with the pattern and has {@code earlier} such lines before it. */
     String await(String regex, int earlier) {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        for (Backoff backoff = new Backoff(); program.all("^" + regex).size() <= earlier; backoff.pause()) {
-            failAfter(endNanos, regex);
-        }
+        untilAsserted(() -> {
+            boolean hasCome = program.all("^" + regex).size() > earlier;
+            if (!hasCome && !program.process().isAlive()) {
+                throw new IllegalStateException("no " + regex + " came before the end of " + this);
+            }
+            assertTrue(hasCome, () -> "no " + regex + " came from " + this);
+        });
         return program.all("^" + regex).get(earlier);
-    }
-
-    private void failAfter(long endNanos, String awaited) {
-        if (System.nanoTime() - endNanos >= 0 || !program.process().isAlive()) {
-            throw new AssertionError("no " + awaited + " came from " + this);
-        }
     }
 
     /** Sends a signal to the program and to all that it has started. */

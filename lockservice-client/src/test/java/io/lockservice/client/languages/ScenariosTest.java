@@ -2,6 +2,7 @@ package io.lockservice.client.languages;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
 import static io.lockservice.process.Capability.LINUX;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,8 +13,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
-import io.lockservice.client.testkit.CellWithoutVolume;
-import io.lockservice.process.Backoff;
+import io.lockservice.local.LocalCell;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
@@ -28,7 +28,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,13 +112,6 @@ class ScenariosTest {
     private static void put(Driver driver, String content) {
         await(operator.execute(
                 Operation.put(path("files", driver, "file") + "?parents=true").withBody(Buffer.buffer(content))));
-    }
-
-    static void until(String what, BooleanSupplier isSo) {
-        long endNanos = System.nanoTime() + PATIENT.toNanos();
-        for (Backoff backoff = new Backoff(); !isSo.getAsBoolean(); backoff.pause()) {
-            assertTrue(System.nanoTime() - endNanos < 0, what);
-        }
     }
 
     private void lock(Driver driver) throws Exception {
@@ -435,9 +427,9 @@ class ScenariosTest {
     }
 
     @Test
-    void aClientStaysInItsCellBesideAnotherOne() throws Exception {
+    void aClientStaysInItsCellBesideAnotherOne(@TempDir Path directory) throws Exception {
         String own = cell.urls()[0];
-        try (CellWithoutVolume other = new CellWithoutVolume();
+        try (LocalCell other = new LocalCell(directory, 1, "").started();
                 Balancer first = new Balancer(own);
                 Balancer second = new Balancer();
                 Drivers drivers = drivers(first.url() + "," + second.url(), LONG, Duration.ofSeconds(4))) {
@@ -445,11 +437,11 @@ class ScenariosTest {
 
             // The whole own cell is away. The other one has a free lock of that name, and none of the sessions.
             first.leadTo();
-            second.leadTo(other.url());
+            second.leadTo(other.replica(1).url());
             drivers.each(driver -> assertEquals("error unavailable", driver.ask("read", name(driver, "lock"))));
 
             // One address has both cells behind it, and the next connections go to the wrong one.
-            second.leadTo(other.url(), other.url(), own);
+            second.leadTo(other.replica(1).url(), other.replica(1).url(), own);
             drivers.each(driver -> {
                 String result = driver.askUntil(
                         each -> !each.matches("error (unavailable|outcome-unknown)"),
@@ -464,10 +456,10 @@ class ScenariosTest {
 
     @Test
     @Tag("clients")
-    void aPinnedClientUsesOnlyItsCell() throws Exception {
+    void aPinnedClientUsesOnlyItsCell(@TempDir Path directory) throws Exception {
         String id = get("/v1/cell").get("id").asText();
-        try (CellWithoutVolume other = new CellWithoutVolume();
-                Balancer only = new Balancer(other.url());
+        try (LocalCell other = new LocalCell(directory, 1, "").started();
+                Balancer only = new Balancer(other.replica(1).url());
                 Drivers drivers = new Drivers(new Driver.Settings(
                         LONG,
                         Duration.ofSeconds(4),
@@ -478,7 +470,7 @@ class ScenariosTest {
                     assertEquals("error unavailable", driver.ask("read", name(driver, "file")));
                 }
             });
-            only.leadTo(other.url(), cell.urls()[0]);
+            only.leadTo(other.replica(1).url(), cell.urls()[0]);
             drivers.each(driver -> driver.askUntil(result -> result.startsWith("own "), "read", name(driver, "file")));
         }
     }

@@ -1,10 +1,12 @@
 package io.lockservice.client.languages;
 
 import static io.lockservice.process.Capability.LINUX;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,44 +33,44 @@ class SecuredScenariosTest {
     private static final Duration LEASE = Duration.ofMinutes(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private static SecuredCell cell;
+    private static CellProcesses replica;
+    private static SecuredAccess secured;
     private static Path packages;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        cell = new SecuredCell(directory);
+        replica = new CellProcesses(directory, "-XX:+UseSerialGC");
+        secured = new SecuredAccess(replica, directory);
+        replica.start(1);
+        secured.awaitReplica();
         packages = directory.resolve("packages");
         Language.shell(ROOT, Map.of(), "config/packages/clients '" + packages + "'");
     }
 
     @AfterAll
     static void stop() {
-        cell.close();
+        replica.close();
     }
 
     @Test
     void aLockOutlastsATokenThatHasExpiredAndIsRenewed() throws Exception {
         Duration brief = Duration.ofSeconds(3);
-        cell.issueToken(brief);
-        try (Drivers drivers = new Drivers(new Driver.Settings(Duration.ofSeconds(40), brief, cell.withTokenFile()))) {
+        secured.issueToken(brief);
+        try (Drivers drivers =
+                new Drivers(new Driver.Settings(Duration.ofSeconds(40), brief, secured.withTokenFile()))) {
             // A driver that starts slowly must not leave the others without a valid token while they hold locks.
-            drivers.each(driver -> {
-                do {
-                    cell.issueToken(brief);
-                } while (driver.ask("get", "/v1/whoami").startsWith("error"));
-            });
-            drivers.each(driver -> {
-                do {
-                    cell.issueToken(brief);
-                } while (driver.ask(
-                                "lock",
-                                "/ls/local/" + driver.language
-                                        + driver.results("lock").size(),
-                                "0")
-                        .startsWith("error"));
-            });
+            drivers.each(driver -> until("the cell accepts the token", () -> {
+                secured.issueToken(brief);
+                return !driver.ask("get", "/v1/whoami").startsWith("error");
+            }));
+            drivers.each(driver -> until("the driver has a lock", () -> {
+                secured.issueToken(brief);
+                String name =
+                        "/ls/local/" + driver.language + driver.results("lock").size();
+                return !driver.ask("lock", name, "0").startsWith("error");
+            }));
             drivers.each(driver -> driver.askUntil("error unauthenticated"::equals, "get", "/v1/whoami"));
-            cell.issueToken(Duration.ofHours(1));
+            secured.issueToken(Duration.ofHours(1));
             drivers.each(driver -> {
                 driver.askUntil(written -> !written.startsWith("error"), "fenced", "/ls/local/fenced");
                 ScenariosTest.awaitRenewal(driver);
@@ -79,20 +81,20 @@ class SecuredScenariosTest {
 
     @Test
     void anExpiredTokenIsRefusedUntilTheFileHasANewOne() throws Exception {
-        cell.issueToken(Duration.ofHours(-1));
-        try (Drivers drivers = new Drivers(new Driver.Settings(LEASE, TIMEOUT, cell.withTokenFile()))) {
+        secured.issueToken(Duration.ofHours(-1));
+        try (Drivers drivers = new Drivers(new Driver.Settings(LEASE, TIMEOUT, secured.withTokenFile()))) {
             drivers.each(driver -> assertEquals("error unauthenticated", driver.ask("lock", "/ls/local/refused")));
-            cell.issueToken(Duration.ofHours(1));
+            secured.issueToken(Duration.ofHours(1));
             drivers.each(driver -> driver.askUntil(who -> who.contains("\"principal\":\"app\""), "get", "/v1/whoami"));
         }
     }
 
     @Test
     void aClientReconnectsWhileItsKeyAndCertificateDoNotMatch(@TempDir Path directory) throws Exception {
-        Map<String, String> variables = new HashMap<>(cell.withCertificate());
+        Map<String, String> variables = new HashMap<>(secured.withCertificate());
         Path certificate = Path.of(variables.getOrDefault("LOCKSERVICE_CERTIFICATE", ""));
         Path key = Files.copy(certificate.resolveSibling("app.key"), directory.resolve("app.key"));
-        try (Balancer line = new Balancer(cell.url())) {
+        try (Balancer line = new Balancer(secured.url())) {
             variables.put("LOCKSERVICE_KEY", key.toString());
             variables.put("LOCKSERVICE_CELL", line.url().replace("http:", "https:"));
             try (Drivers drivers = new Drivers(new Driver.Settings(LEASE, TIMEOUT, variables))) {
@@ -100,7 +102,7 @@ class SecuredScenariosTest {
                         driver -> assertTrue(driver.ask("get", "/v1/whoami").contains("\"app\""));
                 drivers.each(isKnown);
                 Files.write(key, Files.readAllBytes(certificate.resolveSibling("operator.key")));
-                line.leadTo(cell.url());
+                line.leadTo(secured.url());
                 drivers.each(isKnown);
             }
         }
@@ -110,18 +112,18 @@ class SecuredScenariosTest {
     @ValueSource(strings = {"PYTHON", "GO", "NODE", "JAVA"})
     void aClientResumesItsTlsSessionUntilItHasAnotherCertificate(Language language, @TempDir Path directory)
             throws Exception {
-        Map<String, String> variables = new HashMap<>(cell.withCertificate());
+        Map<String, String> variables = new HashMap<>(secured.withCertificate());
         Path issued = Path.of(variables.getOrDefault("LOCKSERVICE_CERTIFICATE", ""));
         Path certificate = Files.copy(issued, directory.resolve("own.pem"));
         Path key = Files.copy(issued.resolveSibling("app.key"), directory.resolve("own.key"));
-        try (Balancer line = new Balancer(cell.url())) {
+        try (Balancer line = new Balancer(secured.url())) {
             variables.put("LOCKSERVICE_CERTIFICATE", certificate.toString());
             variables.put("LOCKSERVICE_CELL", line.url().replace("http:", "https:"));
             try (Driver driver =
                     new Driver(language, language.sources(), new Driver.Settings(LEASE, TIMEOUT, variables))) {
                 driver.askUntil(
                         who -> {
-                            line.leadTo(cell.url());
+                            line.leadTo(secured.url());
                             return line.hasResumedTls() && who.contains("\"principal\":\"app\"");
                         },
                         "get",
@@ -131,7 +133,7 @@ class SecuredScenariosTest {
                 // Java reads its files in the background.
                 driver.askUntil(
                         who -> {
-                            line.leadTo(cell.url());
+                            line.leadTo(secured.url());
                             return who.contains("\"principal\":\"operator\"");
                         },
                         "get",
@@ -143,7 +145,7 @@ class SecuredScenariosTest {
     @Test
     void aCertificateOfAnUnknownAuthorityIsRefusedAtOnce() throws Exception {
         Driver.Settings settings =
-                new Driver.Settings(LEASE, Duration.ofMinutes(5), Map.of("LOCKSERVICE_CELL", cell.url()));
+                new Driver.Settings(LEASE, Duration.ofMinutes(5), Map.of("LOCKSERVICE_CELL", secured.url()));
         for (Language each : Language.LIBRARIES) {
             try (Driver driver = new Driver(each, each.sources(), settings)) {
                 assertEquals("error unavailable", driver.ask("write", "/ls/local/secret", "secret"));
@@ -160,7 +162,7 @@ class SecuredScenariosTest {
                 "cd node; node --test test/node.test.js"
             })
     void theTestsOfALanguagePass(String command) throws Exception {
-        Language.shell(Path.of("."), cell.asOperator(), command);
+        Language.shell(Path.of("."), secured.asOperator(), command);
     }
 
     private static List<String> blocks(Language language, String kind) throws IOException {
@@ -187,7 +189,7 @@ class SecuredScenariosTest {
         Path checkout = Files.createDirectories(directory.resolve("checkout/lockservice-client"));
         Language.shell(
                 Path.of("."), Map.of(), "tar -c --exclude node_modules " + language + " | tar -xC '" + checkout + "'");
-        Map<String, String> variables = new HashMap<>(cell.withCertificate());
+        Map<String, String> variables = new HashMap<>(secured.withCertificate());
         variables.put("CHECKOUT", directory.resolve("checkout").toString());
         variables.put("PACKAGES", packages.toString());
         variables.put("GOMODCACHE", directory.resolve("go").toString());

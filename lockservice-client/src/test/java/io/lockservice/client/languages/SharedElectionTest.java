@@ -1,13 +1,14 @@
 package io.lockservice.client.languages;
 
 import static io.lockservice.process.Capability.LINUX;
+import static io.lockservice.process.Waiting.untilAsserted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SharedElectionTest {
     private static final Duration AT_LEAST = Duration.ofSeconds(Long.getLong("election.seconds", 0));
     private static final Duration LEASE = Duration.ofSeconds(3);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static CellProcesses cell;
     private static int elections;
@@ -134,10 +134,7 @@ class SharedElectionTest {
     }
 
     private void until(String what, BooleanSupplier isSo) {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        for (Backoff backoff = new Backoff(); !isSo.getAsBoolean(); backoff.pause()) {
-            assertTrue(System.nanoTime() - endNanos < 0, () -> what + ": " + running.values());
-        }
+        untilAsserted(() -> assertTrue(isSo.getAsBoolean(), () -> what + ": " + running.values()));
     }
 
     private Report newest() {
@@ -161,12 +158,10 @@ class SharedElectionTest {
 
     private void awaitAcceptedWrite() throws Exception {
         // The reply may be that to an earlier write, so it must show the token.
-        for (Backoff backoff = new Backoff(); ; backoff.pause()) {
+        Waiting.until("the cell accepts a write of the leader", () -> {
             Report leader = newest();
-            if (leader.driver().ask("fenced", name + "-fenced").startsWith(leader.token() + " ")) {
-                return;
-            }
-        }
+            return leader.driver().ask("fenced", name + "-fenced").startsWith(leader.token() + " ");
+        });
     }
 
     private void inject(Fault fault) throws Exception {

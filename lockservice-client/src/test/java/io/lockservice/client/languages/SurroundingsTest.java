@@ -1,6 +1,7 @@
 package io.lockservice.client.languages;
 
 import static io.lockservice.process.Capability.LINUX;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -44,19 +45,23 @@ class SurroundingsTest {
 
     private static final int HOLDERS = Integer.getInteger("sites.holders", 1);
 
-    private static SecuredCell secured;
+    private static CellProcesses replica;
+    private static SecuredAccess secured;
 
     @TempDir
     Path directory;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        secured = new SecuredCell(directory);
+        replica = new CellProcesses(directory, "-XX:+UseSerialGC");
+        secured = new SecuredAccess(replica, directory);
+        replica.start(1);
+        secured.awaitReplica();
     }
 
     @AfterAll
     static void stop() {
-        secured.close();
+        replica.close();
     }
 
     private Team team(List<Language> languages, Duration lease, Duration timeout, Map<String, String> variables)
@@ -173,13 +178,13 @@ class SurroundingsTest {
             team.begin(false);
             team.drivers.each(driver -> {
                 driver.signal("STOP");
-                ScenariosTest.until("all is gone", () -> team.sessionsOf(driver).equals(List.of("", "", "", "")));
+                until("all is gone", () -> team.sessionsOf(driver).equals(List.of("", "", "", "")));
                 driver.signal("CONT");
                 // The lease is over, so lockctl may kill its command before that can print anything.
                 String killed = "lockctl: the lock .*/election may be lost, so the command was stopped(.*)";
                 driver.await(driver.language == Language.LOCKCTL ? killed : "stopped (\\d+)", 0);
                 driver.await("leads (\\d+)", 1);
-                ScenariosTest.until(
+                until(
                         "the others are back",
                         () -> !team.sessionsOf(driver).subList(1, 4).contains(""));
             });
@@ -223,8 +228,7 @@ class SurroundingsTest {
                 team.awaitWork(driver, "lock");
                 driver.ask("close");
                 assertNotEquals("", team.holder(driver, "lock"));
-                ScenariosTest.until(
-                        "the lease is over", () -> team.holder(driver, "lock").isEmpty());
+                until("the lease is over", () -> team.holder(driver, "lock").isEmpty());
             });
             team.endWork();
             team.drivers.each(driver -> assertEquals("error lock-lost", driver.awaitResult("work", 0)));
@@ -237,13 +241,15 @@ class SurroundingsTest {
         try (Balancer counter = new Balancer(secured.url())) {
             Map<String, String> variables = new HashMap<>(secured.withCertificate());
             variables.put("LOCKSERVICE_CELL", counter.url().replace("http:", "https:"));
-            try (Team team = team(List.of(language), DEFAULT_LEASE, PATIENT, variables)) {
+            // With the default lease, the renewals alone would take half a core.
+            Duration lease = DEFAULT_LEASE.multipliedBy(4);
+            try (Team team = team(List.of(language), lease, PATIENT, variables)) {
                 Driver driver = team.drivers.all().get(0);
                 assertEquals("ok", driver.ask("cycle", team.name(driver, "in-turn"), "100"));
                 assertTrue(counter.accepted() <= 15, () -> counter.accepted() + " connections");
 
                 assertEquals("ok", driver.ask("many", team.name(driver, "lock-"), "1000"), driver::toString);
-                team.outlast(DEFAULT_LEASE);
+                team.outlast(lease);
                 assertEquals(List.of(), driver.program.all("^(lost)"), driver::toString);
                 assertNotEquals("", team.holder(driver, "lock-999"));
                 assertTrue(counter.accepted() <= 250, () -> counter.accepted() + " connections");

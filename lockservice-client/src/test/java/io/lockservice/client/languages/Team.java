@@ -1,6 +1,7 @@
 package io.lockservice.client.languages;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -61,8 +62,7 @@ final class Team implements AutoCloseable {
             send(Operation.put("/v1/locks" + name(driver, "queue")).header("Lockservice-Session", rival));
             work(driver, "queue", false);
             driver.send("register", service, driver.language.toString());
-            ScenariosTest.until(
-                    "it has all its parts", () -> !sessionsOf(driver).contains(""));
+            until("it has all its parts", () -> !sessionsOf(driver).contains(""));
             sessions.put(driver, sessionsOf(driver));
         });
     }
@@ -99,7 +99,7 @@ final class Team implements AutoCloseable {
     /** Waits until the cell has ended a session that nobody renews. All others were renewed since this call, or are gone too. */
     void outlast(Duration lease) {
         String witness = openSession(lease);
-        ScenariosTest.until(
+        until(
                 "a lease is over",
                 () -> find("/v1/sessions/" + witness, "/session").isEmpty());
     }

@@ -1,11 +1,11 @@
 package io.lockservice.client.lock;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +23,7 @@ class BlockingRequestTest extends CellTest {
 
     @AfterEach
     void closeVertx() {
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 
     @Test
@@ -34,7 +34,7 @@ class BlockingRequestTest extends CellTest {
         Thread.currentThread().interrupt();
         assertThrows(InterruptedException.class, second::await);
         // Completes when the cell has removed the request from the queue.
-        TestCell.await(second.cancel());
+        result(second.cancel());
         first.release().await();
         assertTrue(request().await().isHeld());
     }
@@ -42,7 +42,7 @@ class BlockingRequestTest extends CellTest {
     @Test
     void aLockGrantedToAnInterruptedThreadIsReleased() throws Exception {
         LockRequest first = request();
-        TestCell.await(first.held());
+        result(first.held());
         Thread.currentThread().interrupt();
         assertThrows(InterruptedException.class, first::await);
         assertTrue(request().await().isHeld());
@@ -56,8 +56,8 @@ class BlockingRequestTest extends CellTest {
         LockRequest second = request();
         vertx.runOnContext(ignored -> refused.complete(
                 assertThrows(IllegalStateException.class, second::await).getMessage()));
-        assertEquals("Cannot be called on a Vert.x event-loop thread", TestCell.await(refused.future()));
-        TestCell.await(second.cancel());
+        assertEquals("Cannot be called on a Vert.x event-loop thread", result(refused.future()));
+        result(second.cancel());
         first.release().await();
         assertTrue(request().await().isHeld());
     }

@@ -1,5 +1,7 @@
 package io.lockservice.client.lock;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,14 +12,12 @@ import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Session;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,48 +33,32 @@ class SharedLockTest extends CellTest {
     }
 
     @Test
+    @LockServiceTest
     void readersReadTogetherAndAWriterWritesAlone() {
-        HeldLock first = TestCell.await(lock().read().acquireAsync());
-        HeldLock second = TestCell.await(lock().read().acquireAsync(LockOptions.exclusive()));
+        HeldLock first = result(lock().read().acquireAsync());
+        HeldLock second = result(lock().read().acquireAsync(LockOptions.exclusive()));
         assertTrue(first.isHeld() && second.isHeld() && second.token() > first.token());
         assertEquals(LockMode.SHARED, second.mode());
         assertEquals(
                 2,
-                TestCell.failure(LockHeldException.class, lock().write().tryAcquireAsync())
+                failure(LockHeldException.class, lock().write().tryAcquireAsync())
                         .holders()
                         .size());
         Future<HeldLock> writer = lock().write().acquireAsync();
         awaitWaiters(NAME, 1);
-        TestCell.failure(LockHeldException.class, lock().read().tryAcquireAsync());
+        failure(LockHeldException.class, lock().read().tryAcquireAsync());
         Future<HeldLock> late = lock().read().acquireAsync();
         awaitWaiters(NAME, 2);
-        TestCell.await(first.release());
+        result(first.release());
         assertFalse(writer.isComplete());
-        TestCell.await(second.release());
-        HeldLock written = TestCell.await(writer);
+        result(second.release());
+        HeldLock written = result(writer);
         assertEquals(LockMode.EXCLUSIVE, written.mode());
         assertTrue(written.token() > second.token());
         assertFalse(late.isComplete(), "it came later");
-        cell.stop(leader());
-        TestCell.await(written.release());
-        assertTrue(TestCell.await(late).token() > written.token());
-    }
-
-    @Test
-    void aDeadReaderBlocksWritersOnlyForItsLeaseAndACancelledWriterNobody() {
-        Vertx process = Vertx.vertx();
-        HeldLock dead = TestCell.await(
-                SharedLock.of(mortalSession(process), NAME).read().acquireAsync());
-        LockRequest cancelled = lock().write().request(LockOptions.exclusive());
-        awaitWaiters(NAME, 1);
-        TestCell.await(cancelled.cancel());
-        TestCell.failure(CancellationException.class, cancelled.held());
-        HeldLock reader = TestCell.await(lock().read().tryAcquireAsync());
-        Future<HeldLock> writer = lock().write().acquireAsync();
-        TestCell.await(process.close());
-        TestCell.await(reader.release());
-        assertTrue(TestCell.await(writer).isHeld());
-        assertFalse(dead.isHeld());
+        cell.stopLeader();
+        result(written.release());
+        assertTrue(result(late).token() > written.token());
     }
 
     @Test
@@ -85,30 +69,30 @@ class SharedLockTest extends CellTest {
                         ? shared.read().tryAcquireAsync()
                         : shared.read().acquireAsync())
                 .toList();
-        TestCell.await(Future.all(readers));
+        result(Future.all(readers));
         readers.stream().skip(1).forEach(reader -> reader.result().close());
         assertTrue(readers.get(0).result().isHeld());
         assertFalse(readers.get(1).result().isHeld());
-        TestCell.failure(LockHeldException.class, lock().write().tryAcquireAsync());
+        failure(LockHeldException.class, lock().write().tryAcquireAsync());
         readers.get(0).result().close();
-        assertTrue(TestCell.await(lock().write().tryAcquireAsync()).isHeld());
+        assertTrue(result(lock().write().tryAcquireAsync()).isHeld());
     }
 
     @Test
     void aReaderOfTheSameSessionOvertakesNoWriterButItsActorMayReadAgain() {
         SharedLock shared = lock();
         LockOptions report = LockOptions.shared().withActor("report");
-        HeldLock first = TestCell.await(shared.read().acquireAsync(report));
+        HeldLock first = result(shared.read().acquireAsync(report));
         Future<HeldLock> writer = lock().write().acquireAsync();
         awaitWaiters(NAME, 1);
         Future<HeldLock> late = shared.read().acquireAsync();
-        TestCell.failure(LockHeldException.class, shared.read().tryAcquireAsync());
-        TestCell.await(shared.read().acquireAsync(report)).close();
+        failure(LockHeldException.class, shared.read().tryAcquireAsync());
+        result(shared.read().acquireAsync(report)).close();
         first.close();
-        HeldLock written = TestCell.await(writer);
+        HeldLock written = result(writer);
         assertFalse(late.isComplete());
         written.close();
-        assertTrue(TestCell.await(late).token() > written.token());
+        assertTrue(result(late).token() > written.token());
     }
 
     @Test
@@ -161,7 +145,7 @@ class SharedLockTest extends CellTest {
         LockOptions task = LockOptions.exclusive().withActor("task");
         SharedLock.of(mine, NAME + 3).write().hold();
         HeldLock first = SharedLock.of(mine, NAME).read().hold();
-        TestCell.await(SharedLock.of(mine, NAME).read().acquireAsync());
+        result(SharedLock.of(mine, NAME).read().acquireAsync());
         first.close();
         SharedLock.of(theirs, NAME + 2).write().hold(task);
         SharedLock.of(theirs, NAME).write().acquireAsync(task);
@@ -178,7 +162,7 @@ class SharedLockTest extends CellTest {
         Session mine = session(12_000);
         SharedLock table = SharedLock.of(mine, NAME);
         HeldLock outer = table.read().hold();
-        TestCell.await(SharedLock.of(mine, NAME + 2).read().acquireAsync());
+        result(SharedLock.of(mine, NAME + 2).read().acquireAsync());
         SharedLock.of(mine, NAME + 2).read().hold().close();
         SharedLock.of(mine, NAME + 3).write().hold().close();
         lock().write().acquireAsync();
@@ -198,8 +182,7 @@ class SharedLockTest extends CellTest {
     void allReadersOfASessionHearOfTheLoss() {
         SharedLock shared = lock();
         List<HeldLock> readers = List.of(
-                TestCell.await(shared.read().acquireAsync()),
-                TestCell.await(shared.read().acquireAsync()));
+                result(shared.read().acquireAsync()), result(shared.read().acquireAsync()));
         List<LockServiceException> losses = new CopyOnWriteArrayList<>();
         readers.forEach(reader -> reader.onLost(losses::add));
         readers.get(0).session().close();

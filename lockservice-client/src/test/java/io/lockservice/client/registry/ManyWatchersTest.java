@@ -1,5 +1,6 @@
 package io.lockservice.client.registry;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,7 +8,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A change of a large service costs what it changes. Counts the bytes on the watchers' connections. */
 @Tag("slow")
+@LockServiceTest
 class ManyWatchersTest extends CellTest {
     private static final int INSTANCES = 3_000;
     private static final int WATCHERS = 100;
@@ -47,7 +49,7 @@ class ManyWatchersTest extends CellTest {
                         .followLeader(false)
                         .vertx(vertx));
                 clients.add(client);
-                Service copy = TestCell.await(NameRegistry.of(client, "watcher").resolve("web"));
+                Service copy = result(NameRegistry.of(client, "watcher").resolve("web"));
                 copy.addListener(change -> told.release());
                 copies.add(copy);
             }
@@ -55,7 +57,7 @@ class ManyWatchersTest extends CellTest {
             long firstLists = received.getAndSet(0);
             for (int i = 0; i < CHANGES; i++) {
                 Registration one = instances.get(i);
-                TestCell.await(
+                result(
                         i % 5 == 0
                                 ? one.report(Health.down("broken"))
                                 : one.update(instance(i).withWeight(2)));
@@ -65,14 +67,13 @@ class ManyWatchersTest extends CellTest {
             long bytes = received.get();
             System.out.printf("the first lists took %,d bytes, and the changes %,d bytes%n", firstLists, bytes);
             assertTrue(bytes < 5_000_000, bytes + " bytes");
-            List<ServiceInstance> whole = TestCell.await(
-                            NameRegistry.of(client(), "look").resolve("web"))
-                    .instances();
+            List<ServiceInstance> whole =
+                    result(NameRegistry.of(client(), "look").resolve("web")).instances();
             assertEquals(INSTANCES - CHANGES / 5, whole.size());
             copies.forEach(copy -> assertTrue(whole.equals(copy.instances())));
         } finally {
             clients.forEach(LockServiceClient::close);
-            TestCell.await(vertx.close());
+            result(vertx.close());
         }
     }
 
@@ -87,7 +88,7 @@ class ManyWatchersTest extends CellTest {
                 all.add(one);
                 some.add(one.registered());
             }
-            TestCell.await(Future.all(some));
+            result(Future.all(some));
         }
         return all;
     }
@@ -99,7 +100,7 @@ class ManyWatchersTest extends CellTest {
     private String countingProxy(Vertx vertx, URI replica) {
         NetClient connector = vertx.createNetClient();
         return "http://127.0.0.1:"
-                + TestCell.await(vertx.createNetServer()
+                + result(vertx.createNetServer()
                                 .connectHandler(watcher -> {
                                     watcher.pause();
                                     connector

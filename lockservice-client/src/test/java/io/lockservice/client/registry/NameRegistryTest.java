@@ -1,15 +1,16 @@
 package io.lockservice.client.registry;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
-import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -33,7 +34,7 @@ class NameRegistryTest extends CellTest {
     }
 
     private Service watched(String name) {
-        Service service = TestCell.await(NameRegistry.of(client(), "caller").resolve(name));
+        Service service = result(NameRegistry.of(client(), "caller").resolve(name));
         service.addListener(change -> {
             change.added().forEach(each -> told.add("+" + each.id() + " " + each.port()));
             change.updated().forEach(each -> told.add("~" + each.id() + " " + each.port()));
@@ -42,13 +43,13 @@ class NameRegistryTest extends CellTest {
         return service;
     }
 
-    private NameRegistry shortLived(String clientName) {
-        return NameRegistry.of(client(), SessionOptions.named(clientName).withLeaseMs(2_000), 10);
+    private NameRegistry registryOf(String clientName) {
+        return NameRegistry.of(client(), SessionOptions.named(clientName), 10);
     }
 
     private static Registration registered(NameRegistry registry, String id, int port) {
         Registration registration = registry.register("web", id, Instance.at("127.0.0.1", port));
-        TestCell.await(registration.registered());
+        result(registration.registered());
         return registration;
     }
 
@@ -79,24 +80,25 @@ class NameRegistryTest extends CellTest {
                 .withTags("blue")
                 .withMetadata("zone", "a")
                 .withWeight(3);
-        TestCell.await(one.update(more));
+        result(one.update(more));
         assertEquals("~1 81", next(told));
         assertEquals(more, web.instances().get(0).instance());
         registered(offering, "2", 82);
         assertEquals("+2 82", next(told));
-        TestCell.await(one.deregister());
+        result(one.deregister());
         assertEquals("-1 81", next(told));
         Registration again = registered(offering, "1", 83);
         // Changes that last less than a tenth of a second may not be reported.
         assertEquals("+1 83", next(told));
-        TestCell.await(again.deregister());
+        result(again.deregister());
         assertEquals("-1 83", next(told));
-        TestCell.await(offering.shutdown());
+        result(offering.shutdown());
         assertEquals("-2 82", next(told));
         assertTrue(told.isEmpty());
     }
 
     @Test
+    @LockServiceTest
     void registrationsSurviveTheLeaderAndARestartOfAllReplicas() throws Exception {
         NameRegistry offering = NameRegistry.of(client(), "host a");
         Registration one = registered(offering, "1", 80);
@@ -104,21 +106,21 @@ class NameRegistryTest extends CellTest {
         assertEquals("registered", next(own));
         Service web = watched("web");
         assertEquals("+1 80", next(told));
-        LockServiceCell kit = cell.kit();
-        kit.killLeader();
+
+        cell.killLeader();
         registered(NameRegistry.of(client(), "host b"), "2", 81);
         assertEquals("+2 81", next(told));
-        kit.repair();
-        kit.replicas().forEach(kit::kill);
+        cell.repair();
+        cell.replicas().forEach(cell::kill);
         assertEquals(2, web.instances().size(), "served while nobody is there");
-        kit.replicas().forEach(kit::restart);
-        kit.awaitReady();
+        cell.replicas().forEach(cell::restart);
+        cell.awaitReady();
         registered(NameRegistry.of(client(), "host c"), "3", 82);
         // A restart may take longer than a lease on a busy machine; then they come back, and that is seen too.
         while (web.instances().size() < 3 || !one.isRegistered()) {
             next(told);
         }
-        TestCell.await(one.registered());
+        result(one.registered());
         assertEquals(
                 List.of(80, 81, 82),
                 web.instances().stream().map(ServiceInstance::port).toList());
@@ -132,7 +134,7 @@ class NameRegistryTest extends CellTest {
         assertEquals("registered", next(own));
         assertEquals("+1 80", next(told));
         String session = web.instances().get(0).session();
-        TestCell.await(client().execute(Operation.delete("/v1/sessions/" + session)));
+        result(client().execute(Operation.delete("/v1/sessions/" + session)));
         assertEquals("session-expired", next(own));
         assertEquals("registered", next(own));
         String seen = next(told);
@@ -144,23 +146,17 @@ class NameRegistryTest extends CellTest {
     @Test
     void anInstanceIsRemovedWhenItsLeaseEnds() throws Exception {
         watched("web");
-        TestCell.await(client().execute(Operation.put("/v1/services/web/dead")
-                .header("Lockservice-Session", mortal())
+        Session mortal = session(60_000);
+        result(mortal.execute(Operation.put("/v1/services/web/dead")
                 .json(new JsonObject().put("address", "127.0.0.1").put("port", 80))));
         assertEquals("+dead 80", next(told));
+        cell.expire(mortal);
         assertEquals("-dead 80", next(told));
-    }
-
-    /** A session without keep-alives. */
-    private String mortal() {
-        Operation open = Operation.post("/v1/sessions")
-                .json(new JsonObject().put("client", "mortal").put("leaseMs", 2_000));
-        return TestCell.await(client().execute(open)).json().path("session").asText();
     }
 
     @Test
     void anInstanceIsTakenOverFromTheSameClientOnly() throws Exception {
-        NameRegistry first = shortLived("host a");
+        NameRegistry first = registryOf("host a");
         Registration old = registered(first, "1", 80);
         Service web = watched("web");
         String owner = web.instances().get(0).session();
@@ -168,16 +164,16 @@ class NameRegistryTest extends CellTest {
         other.addListener(new Own());
         assertEquals("refused, owner " + owner, next(own));
         Future<Void> waiting = other.registered();
-        Registration again = registered(shortLived("host a"), "1", 82);
+        Registration again = registered(registryOf("host a"), "1", 82);
         assertEquals("+1 80", next(told));
         assertEquals("~1 82", next(told));
-        TestCell.await(old.deregister());
+        result(old.deregister());
         assertTrue(again.isRegistered());
-        TestCell.await(again.deregister());
-        TestCell.await(waiting);
+        result(again.deregister());
+        result(waiting);
         assertEquals(
                 List.of(81),
-                List.of(TestCell.await(NameRegistry.of(client(), "look").resolve("web"))
+                List.of(result(NameRegistry.of(client(), "look").resolve("web"))
                         .instances()
                         .get(0)
                         .port()));
@@ -185,11 +181,10 @@ class NameRegistryTest extends CellTest {
 
     @Test
     void aNameThatEndsWithASpaceIsResolvedBesideOthers() {
-        TestCell.await(NameRegistry.of(client(), "host a")
+        result(NameRegistry.of(client(), "host a")
                 .register("web ", "1", Instance.at("127.0.0.1", 80))
                 .registered());
-        Map<String, Service> all =
-                TestCell.await(NameRegistry.of(client(), "caller").resolveAll(List.of("web", "web ")));
+        Map<String, Service> all = result(NameRegistry.of(client(), "caller").resolveAll(List.of("web", "web ")));
         assertEquals(
                 List.of(0, 1),
                 all.values().stream().map(each -> each.instances().size()).toList());
@@ -200,17 +195,16 @@ class NameRegistryTest extends CellTest {
         NameRegistry offering = NameRegistry.of(client(), "host a");
         registered(offering, "1", 80);
         Map<String, Service> all =
-                TestCell.await(NameRegistry.of(client(), "caller").resolveAll(List.of("web", "größe", "a,b", "none")));
+                result(NameRegistry.of(client(), "caller").resolveAll(List.of("web", "größe", "a,b", "none")));
         assertEquals(4, all.size());
         assertEquals(
                 List.of(1, 0, 0, 0),
                 all.values().stream().map(each -> each.instances().size()).toList());
         registered(offering, "2", 81);
-        TestCell.await(
-                offering.register("größe", "1", Instance.at("127.0.0.1", 80)).registered());
+        result(offering.register("größe", "1", Instance.at("127.0.0.1", 80)).registered());
         assertEquals(
                 List.of("größe", "web"),
-                TestCell.await(NameRegistry.of(client(), "look").names()));
+                result(NameRegistry.of(client(), "look").names()));
     }
 
     @Test
@@ -218,7 +212,7 @@ class NameRegistryTest extends CellTest {
         Registration bad = NameRegistry.of(client(), "host a").register("web", "1", Instance.at("not an address", 80));
         bad.addListener(new Own());
         assertEquals("refused, owner none", next(own));
-        TestCell.await(bad.update(Instance.at("127.0.0.1", 80)));
+        result(bad.update(Instance.at("127.0.0.1", 80)));
         assertEquals("registered", next(own));
     }
 }

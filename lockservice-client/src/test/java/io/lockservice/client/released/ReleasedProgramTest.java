@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cell.CellTest;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Release;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A program of a release sees the same in today's cell, whether or not it upgrades its client. */
+@LockServiceTest
 class ReleasedProgramTest extends CellTest {
     static Stream<Arguments> releasesAndTransports() {
         return ReleasedClasses.versions().stream()

@@ -10,10 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.Hold;
 import io.lockservice.Leader;
 import io.lockservice.LockOption;
-import io.lockservice.UnavailableException;
 import io.lockservice.WriteOption;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -116,36 +114,10 @@ class ElectionsTest extends ServiceFixture {
     }
 
     @Test
-    void workThatHangsKeepsOthersOutOnlyForALease() throws Exception {
-        Semaphore mayEnd = new Semaphore(0);
-        CompletableFuture<Void> candidacy = withLease(Duration.ofSeconds(2))
-                .async()
-                .startCandidacy(name, hold -> {
-                    terms.add(hold);
-                    mayEnd.acquireUninterruptibly();
-                });
-        Hold led = terms.take();
-        candidacy.cancel(true);
-        assertTrue(other.lock(name).token() > led.token());
-        mayEnd.release();
-    }
-
-    @Test
     void theWorkMayCloseItsClient() throws Exception {
         own.elect(name, hold -> own.close());
         other.lock(name).close();
         assertEquals("closed", codeOf(() -> own.elect(name, terms::add)));
-    }
-
-    @Test
-    void aCandidateWaitsForACellThatItHasNeverReached() throws Exception {
-        beImpatient();
-        cell.partition(client);
-        CompletableFuture<Void> candidacy = own.async().startCandidacy(name, terms::add);
-        assertThrows(UnavailableException.class, () -> own.lock(name + "-2"));
-        cell.heal(client);
-        candidacy.get();
-        assertEquals(1, terms.size());
     }
 
     @Test

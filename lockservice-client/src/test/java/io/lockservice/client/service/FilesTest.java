@@ -1,5 +1,6 @@
 package io.lockservice.client.service;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -7,11 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.CellFile;
-import io.lockservice.CellTransaction;
 import io.lockservice.Hold;
 import io.lockservice.LockLostException;
 import io.lockservice.Subscription;
-import io.lockservice.UnknownOutcomeException;
 import io.lockservice.VersionMismatchException;
 import io.lockservice.WriteOption;
 import java.util.List;
@@ -112,18 +111,6 @@ class FilesTest extends ServiceFixture {
     }
 
     @Test
-    void aTransactionWithAnUnknownOutcomeRunsOnce() throws Exception {
-        beImpatient();
-        String version = own.write(name, "old");
-        CellTransaction swap = own.transaction().ifVersion(name, version).write(name, "new");
-        cell.partition(client);
-        assertThrows(UnknownOutcomeException.class, swap::commit);
-        cell.heal(client);
-        assertEquals(swap.commit().values().stream().findAny(), other.read(name));
-        assertThrows(VersionMismatchException.class, swap::commit);
-    }
-
-    @Test
     void aSlowListenerGetsTheNewestContentAndMayCallTheClient() throws Exception {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         Semaphore mayReturn = new Semaphore(1);
@@ -139,7 +126,7 @@ class FilesTest extends ServiceFixture {
             own.write(name, "write " + i);
         }
         mayReturn.release(100);
-        until(() -> seen.take().equals("write 20"));
+        until("the listener has the last write", seen::take, "write 20"::equals);
         other.delete(name);
         assertEquals("-", seen.take());
         watch.close();

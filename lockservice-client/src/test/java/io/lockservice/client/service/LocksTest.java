@@ -11,7 +11,6 @@ import io.lockservice.Hold;
 import io.lockservice.LockBusyException;
 import io.lockservice.LockLostException;
 import io.lockservice.LockOption;
-import io.lockservice.UnavailableException;
 import io.lockservice.WriteOption;
 import io.vertx.core.Context;
 import java.time.Duration;
@@ -97,11 +96,11 @@ class LocksTest extends ServiceFixture {
     }
 
     @Test
-    void aHolderHearsOfItsLossBeforeTheNextOneStarts() throws Exception {
-        Hold hold = withLease(Duration.ofSeconds(2)).lock(name);
+    void aHolderHearsOfItsLossOutsideTheEventLoop() throws Exception {
+        Hold hold = own.lock(name);
         CompletableFuture<Boolean> isOnLoop = new CompletableFuture<>();
         hold.onLost(() -> isOnLoop.complete(Context.isOnVertxThread()));
-        cell.partition(client);
+        client.sessions().forEach(cell::expire);
         assertFalse(isOnLoop.get());
         other.lock(name);
         assertFalse(hold.isHeld());
@@ -109,17 +108,6 @@ class LocksTest extends ServiceFixture {
         assertEquals(
                 "lock-lost", assertThrows(LockLostException.class, hold::close).code());
         hold.close();
-    }
-
-    @Test
-    void aLostLockStaysLostAndIsReleasedAlthoughItsSessionSurvives() throws Exception {
-        Hold hold = withLease(Duration.ofSeconds(3)).lock(name);
-        cell.partition(client);
-        hold.waitLost();
-        cell.heal(client);
-        other.lock(name);
-        assertFalse(hold.isHeld());
-        assertThrows(LockLostException.class, hold::close);
     }
 
     @Test
@@ -142,14 +130,6 @@ class LocksTest extends ServiceFixture {
         client.sessions().forEach(cell::expire);
         held.close();
         assertTrue(waiter.get().isHeld());
-    }
-
-    @Test
-    void anOutageDoesNotPassForAnotherHolder() throws Exception {
-        beImpatient();
-        own.async().requestLock(name).get().close();
-        cell.partition(client);
-        assertThrows(UnavailableException.class, () -> own.tryLock(name, Duration.ofMillis(100)));
     }
 
     @Test

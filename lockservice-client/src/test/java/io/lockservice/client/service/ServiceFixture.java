@@ -1,6 +1,6 @@
 package io.lockservice.client.service;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.CellException;
@@ -10,7 +10,6 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
-import io.lockservice.process.Backoff;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -59,25 +58,21 @@ abstract class ServiceFixture {
         return LockServices.over(client, SessionOptions.named("own").withLeaseMs(lease.toMillis()));
     }
 
-    /** Gives {@link #own} a timeout that a test can wait for. */
-    final void beImpatient() {
-        cell.close(client);
-        client = cell.client("own", options -> options.operationTimeoutMs(2_000));
-        own = withLease(LONG);
-    }
-
-    final void awaitWaiters(int count) throws Exception {
-        until(() -> ofOther.call(LockApi.getLock(name)).await().waiters().size() == count);
+    final void awaitWaiters(int count) {
+        until(
+                count + " requests wait",
+                () -> ofOther.call(LockApi.getLock(name)).await().waiters().size() == count);
     }
 
     final void releaseByForce() throws InterruptedException {
         other.request("DELETE", "/v1/locks" + name + "?force=true", "");
     }
 
-    static void until(Callable<Boolean> isSo) throws Exception {
-        for (Backoff backoff = new Backoff(); !isSo.call(); backoff.pause()) {
-            assertFalse(Thread.interrupted());
-        }
+    static Background<Boolean> closing(AutoCloseable what) {
+        return new Background<>(() -> {
+            what.close();
+            return true;
+        });
     }
 
     static String codeOf(Executable call) {

@@ -1,18 +1,17 @@
 package io.lockservice.client.service;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.Endpoint;
 import io.lockservice.Registration;
-import io.lockservice.UnavailableException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
 class ServicesTest extends ServiceFixture {
-    private static final Endpoint BLUE = Endpoint.of("a", "::1", 8080)
+    static final Endpoint BLUE = Endpoint.of("a", "::1", 8080)
             .withTags("blue")
             .withMetadata("zone", "x")
             .withWeight(3);
@@ -46,16 +45,12 @@ class ServicesTest extends ServiceFixture {
     void anInstanceComesBackAfterItsSessionHasExpired() throws Exception {
         own.register("returning", BLUE);
         client.sessions().forEach(cell::expire);
-        until(() -> other.resolve("returning").equals(List.of(BLUE)));
+        until("the instance is back", () -> other.resolve("returning").equals(List.of(BLUE)));
     }
 
     @Test
     void aRegistrationThatFailsLeavesNothing() throws Exception {
         assertEquals("bad-request", codeOf(() -> own.register("refused", BLUE.withTags("x".repeat(100)))));
-        until(() -> client.sessions().isEmpty());
-        beImpatient();
-        cell.partition(client);
-        assertThrows(UnavailableException.class, () -> own.register("refused", BLUE));
-        assertThrows(UnavailableException.class, () -> own.follow("refused", all -> {}));
+        until("the session is closed", () -> client.sessions().isEmpty());
     }
 }

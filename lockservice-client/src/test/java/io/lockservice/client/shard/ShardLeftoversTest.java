@@ -1,6 +1,7 @@
 package io.lockservice.client.shard;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,10 +42,7 @@ class ShardLeftoversTest {
 
     /** The team's directory stays, because it may have ACLs. */
     private void awaitNothingLeft(LockServiceClient client) {
-        int children;
-        do {
-            children = stat(client, team).path("childCount").asInt();
-        } while (children > 0);
+        until("nothing is left", () -> stat(client, team).path("childCount").asInt() == 0);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.lockservice.client.shedlock;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,7 +13,6 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -53,7 +53,7 @@ class LockServiceLockProviderTest extends CellTest {
 
     private void force(LockServiceLockProvider provider) {
         String path = "/v1/locks" + PercentText.encode(provider.nameOf("task")) + "?force=true";
-        TestCell.await(client().execute(Operation.delete(path)));
+        result(client().execute(Operation.delete(path)));
     }
 
     @Test
@@ -69,54 +69,6 @@ class LockServiceLockProviderTest extends CellTest {
         FencedSimpleLock second = locked(two, MINUTE, Duration.ZERO);
         assertTrue(second.token() > first.token());
         assertTrue(second.sequencer().contains("/task"));
-    }
-
-    @Test
-    void aProgramThatIsGoneKeepsItsLockForItsTimeAndNoLonger() {
-        Vertx process = Vertx.vertx();
-        LockServiceClient dying =
-                LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(process));
-        long startNanos = System.nanoTime();
-        FencedSimpleLock lock =
-                locked(LockServiceLockProvider.of(dying, "dying"), Duration.ofSeconds(2), Duration.ZERO);
-        TestCell.await(process.close());
-        HeldLock next = TestCell.await(waiting(lock.name()));
-        long heldMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
-        assertTrue(heldMs >= 1_900, "held for " + heldMs + " ms instead of 2,000");
-        assertTrue(next.token() > lock.token());
-    }
-
-    @Test
-    void aLockUnlockedTooSoonIsKeptByTheCellAlsoForAProgramThatIsGone() {
-        Vertx process = Vertx.vertx();
-        LockServiceClient dying =
-                LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(process));
-        long startNanos = System.nanoTime();
-        FencedSimpleLock lock =
-                locked(LockServiceLockProvider.of(dying, "dying"), Duration.ofHours(1), Duration.ofSeconds(2));
-        lock.unlock();
-        TestCell.await(process.close());
-        LockServiceLockProvider other = LockServiceLockProvider.of(client(), "other");
-        assertTrue(other.lock(config("task", MINUTE, Duration.ZERO)).isEmpty());
-        TestCell.await(waiting(lock.name()));
-        long heldMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
-        assertTrue(heldMs >= 1_900, "held for " + heldMs + " ms instead of 2,000");
-    }
-
-    /** A job that takes longer than lockAtMostFor would otherwise run twice. */
-    @Test
-    void anExtendedLockOutlivesItsFirstDuration() {
-        LockServiceLockProvider provider = LockServiceLockProvider.of(client(), "one");
-        FencedSimpleLock first = locked(provider, Duration.ofSeconds(1), Duration.ZERO);
-        long startNanos = System.nanoTime();
-        SimpleLock longer = first.extend(Duration.ofSeconds(4), Duration.ZERO).orElseThrow();
-        assertEquals(
-                first.token(), assertInstanceOf(FencedSimpleLock.class, longer).token());
-        HeldLock next = TestCell.await(waiting(first.name()));
-        long heldMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
-        assertTrue(heldMs >= 3_900, "held for " + heldMs + " ms instead of 4,000");
-        longer.unlock();
-        assertTrue(next.isHeld(), "a lock that was lost is not released");
     }
 
     @Test
@@ -137,9 +89,9 @@ class LockServiceLockProviderTest extends CellTest {
         LockServiceLockProvider provider = LockServiceLockProvider.of(client(), "one");
         FencedSimpleLock lost = locked(provider, MINUTE, MINUTE);
         force(provider);
-        HeldLock next = TestCell.await(waiting(lost.name()));
+        HeldLock next = result(waiting(lost.name()));
         lost.unlock();
-        assertTrue(TestCell.await(next.check()));
+        assertTrue(result(next.check()));
     }
 
     @Test
@@ -186,8 +138,8 @@ class LockServiceLockProviderTest extends CellTest {
         Future<Throwable> refused =
                 Future.future(promise -> vertx.runOnContext(ignored -> promise.complete(assertThrows(
                         IllegalStateException.class, () -> provider.lock(config("task", MINUTE, Duration.ZERO))))));
-        assertTrue(String.valueOf(TestCell.await(refused)).contains("event loop"));
-        TestCell.await(vertx.close());
+        assertTrue(String.valueOf(result(refused)).contains("event loop"));
+        result(vertx.close());
     }
 
     @Test

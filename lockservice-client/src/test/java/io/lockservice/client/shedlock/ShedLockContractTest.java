@@ -1,18 +1,16 @@
 package io.lockservice.client.shedlock;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
-import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
@@ -21,9 +19,8 @@ import org.junit.jupiter.api.Timeout;
 /** All of ShedLock's contract tests for locks that can be extended, against a real cell. Each has a directory of its own. */
 @Timeout(120)
 @Tag("programs")
+@LockServiceTest
 class ShedLockContractTest extends AbstractExtensibleLockProviderIntegrationTest {
-    @SuppressWarnings("NullAway.Init")
-    private static TestCell cell;
 
     @SuppressWarnings("NullAway.Init")
     private LockServiceClient client;
@@ -31,26 +28,11 @@ class ShedLockContractTest extends AbstractExtensibleLockProviderIntegrationTest
     @SuppressWarnings("NullAway.Init")
     private LockServiceLockProvider provider;
 
-    @BeforeAll
-    static void startCell() {
-        cell = new TestCell();
-    }
-
-    @AfterAll
-    static void stopCell() {
-        cell.close();
-    }
-
     @BeforeEach
-    void start(TestInfo test) {
-        client = LockServiceClient.connect(cell.urls());
+    void start(TestInfo test, LockServiceClient given) {
+        client = given;
         String directory = test.getTestMethod().orElseThrow().getName();
         provider = LockServiceLockProvider.in("/ls/local/" + directory, client, "the contract's test");
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
     }
 
     @Override
@@ -75,7 +57,7 @@ class ShedLockContractTest extends AbstractExtensibleLockProviderIntegrationTest
     }
 
     private boolean isFree(String lockName) {
-        return TestCell.await(client.execute(Operation.get("/v1/locks" + PercentText.encode(provider.nameOf(lockName))))
+        return result(client.execute(Operation.get("/v1/locks" + PercentText.encode(provider.nameOf(lockName))))
                 .map(response -> response.json().path("holders").isEmpty())
                 .recover(failure -> failure instanceof LockServiceException refused
                                 && refused.code().equals("no-such-node")

@@ -1,6 +1,6 @@
 package io.lockservice.client.soak;
 
-import static io.lockservice.client.soak.Workloads.until;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

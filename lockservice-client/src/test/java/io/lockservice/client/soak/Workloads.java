@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.CellException;
 import io.lockservice.derived.ReplicaProbe;
-import io.lockservice.process.Backoff;
-import io.lockservice.process.CellProcesses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,16 +29,6 @@ final class Workloads implements AutoCloseable {
 
     interface Round {
         void run(long number) throws Exception;
-    }
-
-    /** Waits for something that the cell has promised. */
-    static void until(String what, Callable<Boolean> isSo) throws Exception {
-        long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
-        for (Backoff backoff = new Backoff(); !isSo.call(); backoff.pause()) {
-            assertTrue(
-                    System.nanoTime() - endNanos < 0 && !Thread.currentThread().isInterrupted(),
-                    "waited in vain until " + what);
-        }
     }
 
     /** Starts a round at each multiple of {@code pace}. So workloads with the same pace contend, and a late one does not catch up. */

@@ -1,5 +1,6 @@
 package io.lockservice.client.spring;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,7 +14,6 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
 import java.time.Duration;
@@ -62,8 +62,7 @@ class LockServiceLockRegistryTest extends CellTest {
     private void force(ThreadLock lock) {
         LockServiceClient operator = LockServiceClient.connect(cell.urls());
         opened.add(operator);
-        TestCell.await(
-                operator.execute(Operation.delete("/v1/locks" + PercentText.encode(lock.name()) + "?force=true")));
+        result(operator.execute(Operation.delete("/v1/locks" + PercentText.encode(lock.name()) + "?force=true")));
     }
 
     private boolean onOtherThread(Callable<Boolean> work) throws Exception {

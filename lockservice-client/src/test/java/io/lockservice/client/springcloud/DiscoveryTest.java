@@ -1,5 +1,6 @@
 package io.lockservice.client.springcloud;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -52,9 +53,7 @@ class DiscoveryTest {
             }
         });
         thread.start();
-        while (thread.getState() != Thread.State.TIMED_WAITING && !outcome.isDone()) {
-            Thread.onSpinWait();
-        }
+        until("the thread waits", () -> thread.getState() == Thread.State.TIMED_WAITING || outcome.isDone());
         assertFalse(outcome.isDone(), "it did not wait");
         return outcome;
     }

@@ -1,5 +1,6 @@
 package io.lockservice.client.springcloud;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -117,9 +118,7 @@ class ServiceRegistryTest {
         // Otherwise the thread would run the client's tasks, and count as its event loop.
         machine.pause();
         thread.start();
-        while (thread.getState() != Thread.State.TIMED_WAITING && thread.isAlive()) {
-            Thread.onSpinWait();
-        }
+        until("the thread waits", () -> thread.getState() == Thread.State.TIMED_WAITING || !thread.isAlive());
         assertFalse(left.isDone(), "it did not wait");
         machine.resume();
         while (!fixture.cell.addresses("web").isEmpty()) {

@@ -1,12 +1,12 @@
 package io.lockservice.client.springcloud;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
@@ -149,7 +149,7 @@ class SpringCloudCellTest extends CellTest {
                 registered.countDown();
             }
         });
-        Service web = TestCell.await(NameRegistry.of(client(), "look").resolve("web"));
+        Service web = result(NameRegistry.of(client(), "look").resolve("web"));
         CountDownLatch found = new CountDownLatch(1);
         web.addListener(change -> {
             if (!change.added().isEmpty()) {
@@ -168,8 +168,7 @@ class SpringCloudCellTest extends CellTest {
         assertEquals(List.of(false), stopped, "it is away before the web server stops");
         assertEquals(
                 List.of(),
-                TestCell.await(NameRegistry.of(client(), "look again").resolve("web"))
-                        .instances(),
+                result(NameRegistry.of(client(), "look again").resolve("web")).instances(),
                 "when the context is closed it is away, and its lease need not run out");
     }
 
@@ -196,8 +195,8 @@ class SpringCloudCellTest extends CellTest {
                     }
                 },
                 new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER));
-        TestCell.await(deployed);
+        result(deployed);
         assertEquals(List.of(), found.get(30, TimeUnit.SECONDS));
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 }

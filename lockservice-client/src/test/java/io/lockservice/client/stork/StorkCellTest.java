@@ -1,5 +1,6 @@
 package io.lockservice.client.stork;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -9,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.stork.Stork;
 import io.smallrye.stork.api.Service;
@@ -32,12 +33,13 @@ class StorkCellTest extends CellTest {
     void shutDown() {
         Stork.shutdown();
         TestConfiguration.clear();
-        TestCell.await(ConfiguredRegistries.shutdown());
+        result(ConfiguredRegistries.shutdown());
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void aServiceIsFoundByItsName() {
-        TestCell.await(NameRegistry.of(client(), "web on host-a")
+        result(NameRegistry.of(client(), "web on host-a")
                 .register("web", "host-a", Instance.at("10.0.0.7", 8080))
                 .registered());
         TestConfiguration.discover("web", Map.of());
@@ -47,9 +49,9 @@ class StorkCellTest extends CellTest {
         Stork.initialize(LockServiceInfrastructure.of(registry));
         Uni<ServiceInstance> target = Stork.getInstance().getService("web").selectInstance();
         assertEquals("10.0.0.7", target.await().atMost(LONG).getHost());
-        cell.kit().replicas().forEach(cell.kit()::kill);
+        cell.replicas().forEach(cell::kill);
         assertEquals("10.0.0.7", target.await().atMost(LONG).getHost(), "the cell is not needed for what is known");
-        cell.kit().repair();
+        cell.repair();
     }
 
     @Test
@@ -64,10 +66,10 @@ class StorkCellTest extends CellTest {
         assertEquals(8080, called.selectInstance().await().atMost(LONG).getPort());
         NameRegistry known = configured(urls);
         assertSame(known, configured(urls), "one for the same URLs");
-        TestCell.await(ConfiguredRegistries.shutdown());
+        result(ConfiguredRegistries.shutdown());
         assertEquals(
                 List.of(),
-                TestCell.await(NameRegistry.of(client(), "look").resolve("web")).instances(),
+                result(NameRegistry.of(client(), "look").resolve("web")).instances(),
                 "what was registered with it is away");
         assertNotSame(known, configured(urls));
     }
@@ -88,7 +90,7 @@ class StorkCellTest extends CellTest {
         web.registerInstance("web", "10.0.0.7", 8080).await().atMost(LONG);
         assertEquals(
                 List.of("10.0.0.7:8080"),
-                TestCell.await(NameRegistry.of(client(), "look").resolve("web")).instances().stream()
+                result(NameRegistry.of(client(), "look").resolve("web")).instances().stream()
                         .map(io.lockservice.client.registry.ServiceInstance::hostAndPort)
                         .toList());
     }

@@ -1,11 +1,11 @@
 package io.lockservice.client.survival;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.Operation;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.process.RunningProgram;
@@ -53,7 +53,7 @@ class ExitTest extends CellTest {
         try (RunningProgram program = RunningProgram.start(EndingProgram.class, arguments)) {
             assertEquals(status, program.exitStatus(), where);
         }
-        assertEquals(Optional.empty(), TestCell.await(LeaderElection.currentLeader(client(), name)), where);
+        assertEquals(Optional.empty(), result(LeaderElection.currentLeader(client(), name)), where);
     }
 
     /** Starts a program that exits in this callback, once {@code cause} has happened to it. */
@@ -68,6 +68,6 @@ class ExitTest extends CellTest {
     }
 
     private void releaseByForce() {
-        TestCell.await(client().execute(Operation.delete(DistributedLock.path(NAME) + "?force=true")));
+        result(client().execute(Operation.delete(DistributedLock.path(NAME) + "?force=true")));
     }
 }

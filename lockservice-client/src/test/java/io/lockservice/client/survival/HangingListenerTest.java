@@ -1,6 +1,6 @@
 package io.lockservice.client.survival;
 
-import static io.lockservice.client.cell.TestCell.await;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,7 +22,7 @@ class HangingListenerTest extends CellTest {
     @Test
     void theCellLearnsOfACloseAlthoughAListenerHangs() {
         Session session = session(LEASE_MS);
-        HeldLock first = await(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
+        HeldLock first = result(DistributedLock.of(session).acquireAsync(NAME, LockOptions.exclusive()));
         Future<HeldLock> next = DistributedLock.of(session(LEASE_MS)).acquireAsync(NAME, LockOptions.exclusive());
         awaitWaiters(NAME, 1);
         CompletableFuture<Boolean> goOn = new CompletableFuture<>();
@@ -33,8 +33,8 @@ class HangingListenerTest extends CellTest {
             }
         });
         try {
-            Future<Void> closed = session.close();
-            assertTrue(await(next).token() > first.token());
+            Future<Void> closed = session.shutdown();
+            assertTrue(result(next).token() > first.token());
             assertFalse(closed.isComplete());
         } finally {
             goOn.complete(true);

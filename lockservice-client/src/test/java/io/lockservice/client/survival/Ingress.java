@@ -1,7 +1,8 @@
 package io.lockservice.client.survival;
 
+import static io.lockservice.process.Waiting.result;
+
 import io.lockservice.client.ClientOptions;
-import io.lockservice.client.cell.TestCell;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -43,8 +44,7 @@ final class Ingress implements AutoCloseable {
         client = vertx.httpClientBuilder()
                 .with(new PoolOptions().setHttp1MaxSize(MANY))
                 .build();
-        server = TestCell.await(
-                vertx.createHttpServer().requestHandler(this::handle).listen(0, "127.0.0.1"));
+        server = result(vertx.createHttpServer().requestHandler(this::handle).listen(0, "127.0.0.1"));
     }
 
     String url() {
@@ -139,6 +139,6 @@ final class Ingress implements AutoCloseable {
 
     @Override
     public void close() {
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 }

@@ -1,5 +1,7 @@
 package io.lockservice.client.survival;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,13 +12,13 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.SessionStates;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.election.Candidate;
 import io.lockservice.client.election.ElectionOptions;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.election.Leadership;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Fifty changes of leader in a row, while clients write, lock and lead. */
 @Tag("slow")
+@LockServiceTest
 class LeaderChangesTest extends CellTest {
     private static final int CHANGES = 50;
     private static final int WRITERS = 8;
@@ -40,7 +43,7 @@ class LeaderChangesTest extends CellTest {
     void everyCallIsDoneOnceAndNoSessionNoticesAnything() {
         LockServiceClient client = client();
         SessionStates states = new SessionStates();
-        Session session = TestCell.await(client.openSession(SessionOptions.named("locker")));
+        Session session = result(client.openSession(SessionOptions.named("locker")));
         session.addListener(states);
         Steadfast steadfast = new Steadfast();
         LeaderElection election =
@@ -60,7 +63,7 @@ class LeaderChangesTest extends CellTest {
             changeLeader(client);
         }
         stopping = true;
-        TestCell.await(Future.join(work));
+        result(Future.join(work));
         for (Writer writer : writers) {
             assertTrue(writer.done > 0);
             assertEquals(writer.done, writer.contentGeneration(), "each write was done once, and none was lost");
@@ -78,18 +81,16 @@ class LeaderChangesTest extends CellTest {
     /** Moves the leadership. Returns when the cell reports a larger epoch. */
     private static void changeLeader(LockServiceClient client) {
         JsonNode before = cell(client);
-        TestCell.await(client.execute(Operation.post("/v1/cell/leader")));
-        while (true) {
-            JsonNode now = cell(client);
-            if (now.path("epoch").asLong() > before.path("epoch").asLong()
-                    && now.path("leader").asInt() != before.path("leader").asInt()) {
-                return;
-            }
-        }
+        result(client.execute(Operation.post("/v1/cell/leader")));
+        until(
+                "another replica leads",
+                () -> cell(client),
+                now -> now.path("epoch").asLong() > before.path("epoch").asLong()
+                        && now.path("leader").asInt() != before.path("leader").asInt());
     }
 
     private static JsonNode cell(LockServiceClient client) {
-        return TestCell.await(client.execute(Operation.get("/v1/cell"))).json();
+        return result(client.execute(Operation.get("/v1/cell"))).json();
     }
 
     private Future<Void> lockAndRelease(DistributedLock locks, ConcurrentLinkedQueue<Long> tokens) {
@@ -138,7 +139,7 @@ class LeaderChangesTest extends CellTest {
         }
 
         long contentGeneration() {
-            return TestCell.await(client.execute(Operation.get(path.replace("/files/", "/nodes/"))))
+            return result(client.execute(Operation.get(path.replace("/files/", "/nodes/"))))
                     .json()
                     .path("contentGeneration")
                     .asLong();

@@ -1,6 +1,7 @@
 package io.lockservice.client.survival;
 
 import static io.lockservice.process.Capability.MORE_LOOPBACK_ADDRESSES;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.ClientOptions;
@@ -9,7 +10,6 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.transport.Address;
@@ -55,8 +55,8 @@ class MovedReplicaTest extends CellTest {
 
     @AfterEach
     void stop() {
-        TestCell.await(place.close());
-        TestCell.await(resolving.close());
+        result(place.close());
+        result(resolving.close());
     }
 
     private void says(String address) throws IOException {
@@ -66,7 +66,7 @@ class MovedReplicaTest extends CellTest {
     /** The replica as seen at {@code address}. */
     private NetServer listen(String address, int port) {
         Address replica = Address.parse(cell.urls()[0]);
-        return TestCell.await(place.createNetServer()
+        return result(place.createNetServer()
                 .connectHandler(socket -> {
                     connections.add(socket);
                     socket.pause();
@@ -88,13 +88,13 @@ class MovedReplicaTest extends CellTest {
         int port = before.actualPort();
         LockServiceClient client = closing(LockServiceClient.connect(
                 ClientOptions.of("http://" + HOST + ":" + port).vertx(resolving).followLeader(false)));
-        Session session = TestCell.await(client.openSession(SessionOptions.named("finder")));
-        TestCell.await(DistributedLock.of(session).acquireAsync("/ls/test/kept", LockOptions.exclusive()));
-        TestCell.await(before.close());
+        Session session = result(client.openSession(SessionOptions.named("finder")));
+        result(DistributedLock.of(session).acquireAsync("/ls/test/kept", LockOptions.exclusive()));
+        result(before.close());
         connections.forEach(NetSocket::close);
         says("127.0.0.2");
         listen("127.0.0.2", port);
-        int holders = TestCell.await(session.execute(Operation.get("/v1/locks/ls/test/kept")))
+        int holders = result(session.execute(Operation.get("/v1/locks/ls/test/kept")))
                 .json()
                 .path("holders")
                 .size();

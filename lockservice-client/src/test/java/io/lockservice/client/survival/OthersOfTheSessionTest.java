@@ -1,5 +1,6 @@
 package io.lockservice.client.survival;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +10,6 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -51,8 +51,8 @@ class OthersOfTheSessionTest {
     private static void assertHeldBy(Session holder, Session other, String name) {
         // The cell answers this after everything that the holder's client sent because of the event.
         LockServiceCell.await(holder.execute(Operation.get("/v1/cell")));
-        LockHeldException held = TestCell.failure(
-                LockHeldException.class, DistributedLock.of(other).tryAcquireAsync(name, EXCLUSIVE));
+        LockHeldException held =
+                failure(LockHeldException.class, DistributedLock.of(other).tryAcquireAsync(name, EXCLUSIVE));
         assertEquals(holder.id(), held.holders().get(0).session());
     }
 
@@ -93,7 +93,7 @@ class OthersOfTheSessionTest {
     void theEndOfAnotherSessionIsNotItsOwn(LockServiceCell cell, LockServiceClient client, Session session) {
         Session other = cell.session("other");
         LockServiceCell.await(other.close());
-        TestCell.failure(SessionExpiredException.class, session.execute(Operation.get("/v1/sessions/" + other.id())));
+        failure(SessionExpiredException.class, session.execute(Operation.get("/v1/sessions/" + other.id())));
         assertTrue(session.isSafe());
         LockServiceCell.await(client.execute(Operation.get("/v1/sessions/" + session.id())));
     }

@@ -1,12 +1,12 @@
 package io.lockservice.client.survival;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.fencing.FencingPolicy;
 import io.lockservice.client.fencing.TokenGuard;
 import io.lockservice.client.fencing.VertxSequencerFilter;
@@ -39,13 +39,13 @@ class StoppedProcessTest extends CellTest {
     @AfterEach
     void stop() {
         started.forEach(RunningProgram::close);
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 
     @Test
     void itsLeadershipIsOverBeforeItRunsAnotherStepAndItsWriteIsRefused() throws Exception {
         TokenGuard guard = TokenGuard.inMemory();
-        HttpServer guarded = TestCell.await(vertx.createHttpServer()
+        HttpServer guarded = result(vertx.createHttpServer()
                 .requestHandler(VertxSequencerFilter.before(
                         request -> request.body().onSuccess(request.response()::end),
                         FencingPolicy.forWrites(guard, ELECTION)))
@@ -55,7 +55,7 @@ class StoppedProcessTest extends CellTest {
         candidate.awaitLine("step");
         candidate.signal("STOP");
         LockServiceClient other = client();
-        HeldLock lock = TestCell.await(other.openSession(SessionOptions.named("other"))
+        HeldLock lock = result(other.openSession(SessionOptions.named("other"))
                 .compose(session -> DistributedLock.of(session).acquireAsync(ELECTION, LockOptions.exclusive())));
         assertTrue(lock.token() > token);
         guard.admit(ELECTION, lock.token());

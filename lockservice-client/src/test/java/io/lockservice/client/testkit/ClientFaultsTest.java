@@ -1,5 +1,7 @@
 package io.lockservice.client.testkit;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +13,7 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.SessionStates;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -32,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 class ClientFaultsTest {
     private static final Operation READ = Operation.get("/v1/cell");
     private static final Duration LONG = Duration.ofMinutes(1);
-    private static final SessionOptions SHORT = SessionOptions.named("short").withLeaseMs(2_000);
+    private static final SessionOptions SHORT = SessionOptions.named("short").withLeaseMs(6_000);
 
     private final SessionStates told = new SessionStates();
 
@@ -51,9 +54,11 @@ class ClientFaultsTest {
         Session cutOff = told(cell.session(client, SHORT));
         Session other = cell.session("other");
         cell.partition(client);
-        BoundedWaits.until(() -> cutOff.remainingMs() < 400 ? cutOff : null, "waiting until the lease runs out");
-        // A new leader restarts all leases, so the cell still has the session after the client's lease has ended.
-        cell.transferLeadership();
+        // The other client renews the lease, so the cell still has the session when its own client doubts it.
+        until("the session is in doubt", () -> {
+            result(other.client().call(SessionApi.keepAlive(cutOff.id())).future());
+            return cutOff.state() != Session.State.SAFE;
+        });
         assertEquals("jeopardy", told.next());
         assertEquals(Session.State.JEOPARDY, cutOff.state());
         assertEquals(Session.State.SAFE, other.state());
@@ -82,7 +87,7 @@ class ClientFaultsTest {
 
     @Test
     void aClientThatCannotReachOneReplicaUsesAnother(LockServiceCell cell, LockServiceClient client) {
-        Session session = cell.session(client, SHORT);
+        Session session = cell.session(client, SessionOptions.named("around"));
         cell.network(client).partition(cell.leader());
         LockServiceCell.await(
                 session.execute(Operation.put("/v1/files/ls/local/around").withBody(Buffer.buffer("x"))));
@@ -171,7 +176,7 @@ class ClientFaultsTest {
     void theNetworkOfAnApplicationsOwnClientCanBeCut(LockServiceCell cell) {
         ClientNetwork network = cell.network("application");
         try (LockServiceClient own = LockServiceClient.connect(network.clientOptions())) {
-            Session session = cell.session(own, SHORT);
+            Session session = cell.session(own, SessionOptions.named("own"));
             assertEquals(3, network.urls().length);
             cell.transferLeadership();
             LockServiceCell.await(session.execute(READ));

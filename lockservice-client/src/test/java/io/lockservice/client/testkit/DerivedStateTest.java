@@ -1,6 +1,7 @@
 package io.lockservice.client.testkit;
 
 import static io.lockservice.client.testkit.LockServiceCell.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.cell.table.NodeObserver;
@@ -53,12 +54,10 @@ final class DerivedStateTest {
 
     /** Waits until the gauges have followed, which makes the other differences exact. */
     private Set<String> differing(ReplicaProbe asked, List<Copy> copies) {
-        BoundedWaits.until(
+        until(
+                "the gauges follow",
                 () -> DerivedState.differences(probe, List.of()).keySet().stream()
-                                .anyMatch(key -> key.startsWith("gauge") || key.equals("no answer"))
-                        ? null
-                        : probe,
-                "waiting for the gauges");
+                        .noneMatch(key -> key.startsWith("gauge") || key.equals("no answer")));
         return DerivedState.differences(asked, copies).keySet().stream()
                 .map(key -> key.replaceFirst(" of client.*", ""))
                 .collect(Collectors.toSet());

@@ -1,5 +1,7 @@
 package io.lockservice.client.testkit;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -26,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -195,17 +196,14 @@ class LockServiceCellTest {
                 DnsClient dns = vertx.createDnsClient(at.port(), at.host());
                 assertEquals(
                         List.of("10.1.0.1"),
-                        BoundedWaits.until(() -> addresses(dns), "waiting until " + server + " knows the service"));
+                        until(
+                                server + " knows the service",
+                                () -> result(dns.resolveA("web.service.test.ls").otherwise(List.of())),
+                                found -> !found.isEmpty()));
             }
         } finally {
             LockServiceCell.await(vertx.close());
         }
-    }
-
-    private static @Nullable List<String> addresses(DnsClient dns) {
-        return LockServiceCell.await(dns.resolveA("web.service.test.ls")
-                .<@Nullable List<String>>map(found -> found)
-                .otherwiseEmpty());
     }
 
     @Test

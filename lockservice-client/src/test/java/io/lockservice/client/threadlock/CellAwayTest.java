@@ -1,5 +1,6 @@
 package io.lockservice.client.threadlock;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -91,9 +92,7 @@ class CellAwayTest {
         Thread waiting = new Thread(() -> outcome.complete(
                 assertThrows(InterruptedException.class, () -> lock.tryLock(Long.MAX_VALUE, TimeUnit.DAYS))));
         waiting.start();
-        while (waiting.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        until("the thread waits", () -> waiting.getState() == Thread.State.TIMED_WAITING);
         waiting.interrupt();
         assertInstanceOf(InterruptedException.class, outcome.get(20, TimeUnit.SECONDS));
     }

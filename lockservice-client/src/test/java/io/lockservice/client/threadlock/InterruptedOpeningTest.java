@@ -1,5 +1,6 @@
 package io.lockservice.client.threadlock;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.ClientFixture;
@@ -26,9 +27,7 @@ class InterruptedOpeningTest {
             }
         });
         thread.start();
-        while (thread.getState() != Thread.State.WAITING) {
-            Thread.onSpinWait();
-        }
+        until("the thread waits", () -> thread.getState() == Thread.State.WAITING);
         thread.interrupt();
         assertEquals(
                 InterruptedException.class, outcome.get(20, TimeUnit.SECONDS).getClass());

@@ -1,5 +1,6 @@
 package io.lockservice.client.threadlock;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -15,9 +16,8 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.lock.DistributedLock;
-import io.vertx.core.Vertx;
+import io.lockservice.client.testkit.LockServiceTest;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +39,7 @@ class ThreadLocksTest extends CellTest {
         lock.lock();
         assertTrue(lock.token().isPresent());
         assertFalse(ThreadLocks.with(session(12_000)).lock(NAME).tryLock());
-        TestCell.await(session.close());
+        result(session.close());
         assertEquals(OptionalLong.empty(), lock.token());
         LostLockException lost = assertThrows(LostLockException.class, lock::unlock);
         assertTrue(String.valueOf(lost.getMessage()).contains(NAME));
@@ -59,7 +59,7 @@ class ThreadLocksTest extends CellTest {
 
         CompletableFuture<Boolean> lost = new CompletableFuture<>();
         lock.onLost(() -> lost.complete(true));
-        TestCell.await(client().execute(Operation.delete("/v1/locks" + NAME + "?force=true")));
+        result(client().execute(Operation.delete("/v1/locks" + NAME + "?force=true")));
         lost.get(60, TimeUnit.SECONDS);
         assertFalse(lock.isHeldByCurrentThread());
 
@@ -83,6 +83,7 @@ class ThreadLocksTest extends CellTest {
     }
 
     @Test
+    @LockServiceTest
     void oneThreadOfAllProgramsHoldsALockEvenWhenTheLeaderChanges() throws Exception {
         ThreadLock mine = ThreadLocks.with(client(), SessionOptions.named("a")).lock(NAME);
         ThreadLock theirs =
@@ -90,7 +91,7 @@ class ThreadLocksTest extends CellTest {
         int rounds = 10;
         int[] plain = {0};
         CompletableFuture<Void> other = CompletableFuture.runAsync(() -> count(theirs, plain, rounds));
-        cell.stop(leader());
+        cell.stopLeader();
         count(mine, plain, rounds);
         other.get(60, TimeUnit.SECONDS);
         assertEquals(2 * rounds, plain[0]);
@@ -112,18 +113,18 @@ class ThreadLocksTest extends CellTest {
 
     @Test
     void aDeadProgramsLockIsFreeAfterItsLease() throws Exception {
-        Vertx process = Vertx.vertx();
-        ThreadLocks.with(mortalSession(process)).lock(NAME).lock();
+        Session mortal = session(60_000);
+        ThreadLocks.with(mortal).lock(NAME).lock();
         ThreadLock heir =
                 ThreadLocks.with(client(), SessionOptions.named("heir")).lock(NAME);
         assertFalse(heir.tryLock());
-        TestCell.await(process.close());
+        cell.expire(mortal);
         assertTrue(heir.tryLock(60, TimeUnit.SECONDS));
         heir.unlock();
     }
 
     private void force(String name) {
-        TestCell.await(client().execute(Operation.delete(DistributedLock.path(name) + "?force=true")));
+        result(client().execute(Operation.delete(DistributedLock.path(name) + "?force=true")));
     }
 
     private static void onThread(Runnable work) throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.lockservice.client.time;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,11 +30,7 @@ class VertxLoopTest {
 
     @AfterEach
     void close() throws Exception {
-        get(vertx.close());
-    }
-
-    private static <T> T get(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        result(vertx.close());
     }
 
     /** A verticle creates the loop, and worker threads with the context of that verticle use it. */
@@ -42,7 +39,7 @@ class VertxLoopTest {
     void runsOnOneThreadWhoeverCalls(ThreadingModel model) throws Exception {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
         List<Future<?>> calls = new ArrayList<>();
-        get(vertx.deployVerticle(
+        result(vertx.deployVerticle(
                 context -> {
                     VertxLoop loop = newLoop();
                     for (int i = 0; i < CALLS; i++) {
@@ -58,7 +55,7 @@ class VertxLoopTest {
                     return Future.succeededFuture();
                 },
                 new DeploymentOptions().setThreadingModel(model)));
-        get(Future.all(calls));
+        result(Future.all(calls));
         assertEquals(1, threads.size(), () -> "threads: " + threads);
     }
 
@@ -80,7 +77,7 @@ class VertxLoopTest {
     @Test
     void aVerticleAndItsLoopShareAThread() throws Exception {
         CompletableFuture<Boolean> wasDoneAtOnce = new CompletableFuture<>();
-        get(vertx.deployVerticle(context -> {
+        result(vertx.deployVerticle(context -> {
             VertxLoop loop = newLoop();
             AtomicBoolean done = new AtomicBoolean();
             loop.execute(() -> done.set(true));
@@ -94,7 +91,7 @@ class VertxLoopTest {
     @EnumSource(names = {"EVENT_LOOP", "WORKER"})
     void theLoopsOfOneVerticleShareAThread(ThreadingModel model) throws Exception {
         List<CompletableFuture<Thread>> threads = List.of(new CompletableFuture<>(), new CompletableFuture<>());
-        get(vertx.deployVerticle(
+        result(vertx.deployVerticle(
                 context -> {
                     threads.forEach(thread -> newLoop().execute(() -> thread.complete(Thread.currentThread())));
                     return Future.succeededFuture();
@@ -108,11 +105,11 @@ class VertxLoopTest {
     void timersOutliveTheVerticleThatSetThem() throws Exception {
         CompletableFuture<Boolean> fired = new CompletableFuture<>();
         AtomicBoolean isUndeployed = new AtomicBoolean();
-        String id = get(vertx.deployVerticle(context -> {
+        String id = result(vertx.deployVerticle(context -> {
             tickUntil(newLoop(), isUndeployed, fired);
             return Future.succeededFuture();
         }));
-        get(vertx.undeploy(id));
+        result(vertx.undeploy(id));
         isUndeployed.set(true);
         assertTrue(fired.get(60, TimeUnit.SECONDS));
     }
@@ -138,7 +135,7 @@ class VertxLoopTest {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
         vertx.exceptionHandler(reported::complete);
         RuntimeException planted = new IllegalStateException("planted");
-        get(vertx.deployVerticle(context -> {
+        result(vertx.deployVerticle(context -> {
             newLoop().execute(() -> {
                 throw planted;
             });

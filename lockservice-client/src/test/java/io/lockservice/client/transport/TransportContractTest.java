@@ -1,6 +1,8 @@
 package io.lockservice.client.transport;
 
 import static io.lockservice.process.Capability.IPV6;
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -50,7 +52,7 @@ class TransportContractTest {
     private final BlockingQueue<HttpServerRequest> hanging = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     private final HttpServer server =
-            await(vertx.createHttpServer().requestHandler(this::serve).listen(0, "127.0.0.1"));
+            result(vertx.createHttpServer().requestHandler(this::serve).listen(0, "127.0.0.1"));
     private final ServerSocket raw = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final Transport transport;
 
@@ -77,16 +79,8 @@ class TransportContractTest {
     @AfterEach
     void close() throws IOException {
         raw.close();
-        await(transport.close());
-        await(vertx.close());
-    }
-
-    private static <T> T await(Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        result(transport.close());
+        result(vertx.close());
     }
 
     private static Throwable failure(Future<Response> future) {
@@ -134,7 +128,7 @@ class TransportContractTest {
                             "host: 127.0.0.1:" + raw.getLocalPort(),
                             "origin: caf\u00e9"),
                     reply(connection, OK));
-            await(sent);
+            result(sent);
         }
     }
 
@@ -159,11 +153,11 @@ class TransportContractTest {
         Future<Response> first = sendRaw();
         try (Socket connection = raw.accept()) {
             reply(connection, reply.replace("~", "\r\n"));
-            assertEquals(status, await(first).status());
-            assertEquals(body, await(first).body().toString());
+            assertEquals(status, result(first).status());
+            assertEquals(body, result(first).body().toString());
             Future<Response> second = sendRaw();
             assertTrue(reply(connection, OK).contains("put /v1/x http/1.1"));
-            assertEquals("ok", await(second).body().toString());
+            assertEquals("ok", result(second).body().toString());
         }
     }
 
@@ -173,7 +167,7 @@ class TransportContractTest {
         try (Socket connection = raw.accept()) {
             reply(connection, "HTTP/1.0 200 OK\r\n\r\nok");
         }
-        assertEquals("ok", await(sent).body().toString());
+        assertEquals("ok", result(sent).body().toString());
     }
 
     @ParameterizedTest
@@ -192,7 +186,7 @@ class TransportContractTest {
         Future<Response> second;
         try (Socket connection = raw.accept()) {
             reply(connection, OK);
-            await(first);
+            result(first);
             second = sendRaw();
             reply(connection, reply.replace("~", "\r\n"));
         }
@@ -200,7 +194,7 @@ class TransportContractTest {
         Future<Response> third = sendRaw(HttpMethod.GET, Map.of(), null);
         try (Socket connection = raw.accept()) {
             assertTrue(reply(connection, OK).contains("get /v1/x http/1.1"));
-            await(third);
+            result(third);
         }
     }
 
@@ -210,7 +204,7 @@ class TransportContractTest {
         Future<Response> sent = sendRaw();
         try (Socket connection = raw.accept()) {
             reply(connection, isAnnounced ? OK.replace("OK", "OK\r\nConnection: close") : OK);
-            await(sent);
+            result(sent);
             if (!isAnnounced) {
                 connection.shutdownOutput();
             }
@@ -223,7 +217,7 @@ class TransportContractTest {
         Future<Response> sent = sendRaw(HttpMethod.PUT, Map.of(), Buffer.buffer(new byte[16 << 20]));
         try (Socket connection = raw.accept()) {
             reply(connection, "HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n");
-            assertEquals(413, await(sent).status());
+            assertEquals(413, result(sent).status());
         }
     }
 
@@ -246,13 +240,13 @@ class TransportContractTest {
     void aCallThatTheClosingEndsMayHaveArrived() throws Exception {
         Future<Response> sent = transport.send(call(Lane.CALL, "/hang", null, PATIENT_MS));
         hanging.take();
-        await(transport.close());
+        result(transport.close());
         assertFalse(failure(sent) instanceof NotSentException);
     }
 
     @Test
     void carriesMethodPathHeadersAndBodyAndGivesRefusalsAsAnswers() throws Exception {
-        Response response = await(transport.send(call(Lane.CALL, "/v1/x?y=1", Buffer.buffer("{}"), 5_000)));
+        Response response = result(transport.send(call(Lane.CALL, "/v1/x?y=1", Buffer.buffer("{}"), 5_000)));
         assertEquals("PUT /v1/x?y=1 k {}", heard.take());
         assertEquals(409, response.status());
         assertFalse(response.succeeded());
@@ -264,13 +258,14 @@ class TransportContractTest {
     @Test
     @Needs(IPV6)
     void anIpv6AddressStandsInBracketsInTheHostHeader() throws Exception {
-        HttpServer ipv6 = await(vertx.createHttpServer()
+        HttpServer ipv6 = result(vertx.createHttpServer()
                 .requestHandler(request -> request.response().end(request.getHeader("Host")))
                 .listen(0, "::1"));
         Address address = Address.parse("http://[::1]:" + ipv6.actualPort());
         Call call = new Call(address, Lane.CALL, HttpMethod.GET, "/", Map.of(), null, 5_000);
         assertEquals(
-                "[::1]:" + ipv6.actualPort(), await(transport.send(call)).body().toString());
+                "[::1]:" + ipv6.actualPort(),
+                result(transport.send(call)).body().toString());
     }
 
     @Test
@@ -292,17 +287,17 @@ class TransportContractTest {
     @Test
     void anAnswerThatDoesNotComeIsATimeoutThatMayHaveArrived() {
         // On a busy machine, the time may be over before there is a connection.
-        Throwable late;
-        do {
-            late = failure(transport.send(call(Lane.CALL, "/hang", null, 200)));
-        } while (late instanceof NotSentException);
+        Throwable late = until(
+                "a call is sent",
+                () -> failure(transport.send(call(Lane.CALL, "/hang", null, 200))),
+                why -> !(why instanceof NotSentException));
         assertInstanceOf(TimeoutException.class, late);
     }
 
     @Test
     void aConnectionThatBreaksMayHaveCarriedTheCall() throws Exception {
         Future<Response> broken = transport.send(call(Lane.CALL, "/hang", null, 20_000));
-        await(hanging.take().connection().close());
+        result(hanging.take().connection().close());
         assertFalse(failure(broken) instanceof NotSentException);
     }
 
@@ -312,7 +307,7 @@ class TransportContractTest {
         Future<Response> wait = transport.send(call(Lane.WAIT, "/hang", null, 20_000));
         hanging.take();
         hanging.take();
-        await(transport.send(call(Lane.KEEP_ALIVE, "/keepalive", null, 5_000)));
+        result(transport.send(call(Lane.KEEP_ALIVE, "/keepalive", null, 5_000)));
         assertFalse(call.isComplete());
         assertFalse(wait.isComplete());
     }

@@ -1,5 +1,6 @@
 package io.lockservice.client.vertx;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,6 +45,9 @@ class ElectedVerticleTest {
     private final BlockingQueue<String> happened = new LinkedBlockingQueue<>();
     private final LockServiceCell cell;
 
+    /** A test that waits for the end of a lease shortens it. */
+    private long leaseMs = 60_000;
+
     ElectedVerticleTest(LockServiceCell cell) {
         this.cell = cell;
     }
@@ -62,7 +66,7 @@ class ElectedVerticleTest {
     private ElectionOptions options(String host) {
         return ElectionOptions.named(host)
                 .withNote(host)
-                .withSession(SessionOptions.named(host).withLeaseMs(2_000));
+                .withSession(SessionOptions.named(host).withLeaseMs(leaseMs));
     }
 
     private ElectedVerticle candidate(String host, Function<Leadership, ? extends Deployable> verticle) {
@@ -194,6 +198,7 @@ class ElectedVerticleTest {
 
     @Test
     void closingTheVertxThatTheClientRunsOnHandsOverWithTheLease() throws Exception {
+        leaseMs = 6_000;
         Vertx vertx = instance();
         LockServiceClient client =
                 LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(vertx));
@@ -217,6 +222,7 @@ class ElectedVerticleTest {
 
     @Test
     void anInstanceThatIsCutOffStopsItBeforeTheLeaseIsOver() throws Exception {
+        leaseMs = 6_000;
         ElectedVerticle a = candidate("a", telling("a"));
         assertEquals("a started", next());
         candidate("b", telling("b"));
@@ -229,6 +235,7 @@ class ElectedVerticleTest {
 
     @Test
     void aPausedInstanceThatWasReplacedStopsAsSoonAsItResumes() throws Exception {
+        leaseMs = 6_000;
         candidate("a", telling("a"));
         assertEquals("a started", next());
         candidate("b", telling("b"));
@@ -278,9 +285,7 @@ class ElectedVerticleTest {
                 candidate(vertx, cell.client(node + "a"), "a", slow, new DeploymentOptions().setInstances(2));
         assertEquals("a started", next());
         assertEquals("a started", next());
-        while (!a.isDeployed()) {
-            Thread.onSpinWait();
-        }
+        until("a is deployed", a::isDeployed);
         String id = vertx.deploymentIDs().stream()
                 .max(Comparator.comparingInt(Integer::parseInt))
                 .orElseThrow();

@@ -1,16 +1,18 @@
 package io.lockservice.client.vertx;
 
+import static io.lockservice.client.cell.FailedCalls.failure;
 import static io.lockservice.process.Capability.IPV6;
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Balancer;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -31,19 +33,19 @@ class ServiceResolverTest extends CellTest {
 
     @AfterEach
     void closeVertx() {
-        TestCell.await(vertx.close());
+        result(vertx.close());
     }
 
     /** An instance that answers with its own id. */
     private Registration offer(String id, int weight, String... tags) {
-        int port = TestCell.await(vertx.createHttpServer()
+        int port = result(vertx.createHttpServer()
                         .requestHandler(request -> request.response().end(id))
                         .listen(0, "127.0.0.1"))
                 .actualPort();
         Instance instance =
                 Instance.at("127.0.0.1", port).withTags(tags).withWeight(weight).withMetadata("zone", "zone " + id);
         Registration registration = NameRegistry.of(client(), "host " + id).register("web", id, instance);
-        TestCell.await(registration.registered());
+        result(registration.registered());
         return registration;
     }
 
@@ -64,12 +66,13 @@ class ServiceResolverTest extends CellTest {
     private static Map<String, Integer> answers(HttpClient http, ServiceAddress server, int calls) {
         Map<String, Integer> counts = new TreeMap<>();
         for (int i = 0; i < calls; i++) {
-            counts.merge(TestCell.await(get(http, server)), 1, Integer::sum);
+            counts.merge(result(get(http, server)), 1, Integer::sum);
         }
         return counts;
     }
 
     @Test
+    @LockServiceTest(replicas = 1)
     void callsByNameReachTheRegisteredInstances() throws Exception {
         Registration a = offer("a", 1, "blue", "eu");
         offer("b", 1, "eu");
@@ -81,38 +84,38 @@ class ServiceResolverTest extends CellTest {
         assertEquals(Map.of("a", 5, "b", 5), answers(http, web, 10));
         assertEquals(Map.of("a", 3), answers(http, web.withTag("blue"), 3));
         assertEquals(Map.of("a", 3), answers(http, web.withTags("eu", "blue"), 3));
-        Service known = TestCell.await(registry.resolve("web"));
+        Service known = result(registry.resolve("web"));
         CountDownLatch left = new CountDownLatch(1);
         known.addListener(change -> {
             if (!change.removed().isEmpty()) {
                 left.countDown();
             }
         });
-        TestCell.await(a.deregister());
+        result(a.deregister());
         assertTrue(left.await(60, TimeUnit.SECONDS));
         assertEquals(Map.of("b", 4), answers(http, web, 4));
-        TestCell.failure(IllegalStateException.class, get(http, web.withTag("blue")));
-        TestCell.failure(IllegalStateException.class, get(http, ServiceAddress.of("nobody")));
-        cell.kit().replicas().forEach(cell.kit()::kill);
+        failure(IllegalStateException.class, get(http, web.withTag("blue")));
+        failure(IllegalStateException.class, get(http, ServiceAddress.of("nobody")));
+        cell.replicas().forEach(cell::kill);
         assertEquals(Map.of("b", 4), answers(http, web, 4), "the cell is not needed for what is known");
-        cell.kit().repair();
+        cell.repair();
     }
 
     /** Most servers refuse a request without a Host header, or with one that they cannot parse. */
     @Test
     @Needs(IPV6)
     void anInstanceWithAnIpv6AddressIsCalledWithAProperHost() {
-        int port = TestCell.await(vertx.createHttpServer()
+        int port = result(vertx.createHttpServer()
                         .requestHandler(request -> request.response().end(request.getHeader("Host")))
                         .listen(0, "::1"))
                 .actualPort();
         NameRegistry registry = NameRegistry.of(client(), "both");
-        TestCell.await(registry.register("web", "a", Instance.at("::1", port)).registered());
+        result(registry.register("web", "a", Instance.at("::1", port)).registered());
         HttpClient http = vertx.httpClientBuilder()
                 .withAddressResolver(ServiceResolver.of(registry))
                 .build();
-        assertEquals("web", TestCell.await(get(http, ServiceAddress.of("web"))));
-        assertEquals("web", TestCell.await(get(http, new RequestOptions().setServer(ServiceAddress.of("web")))));
+        assertEquals("web", result(get(http, ServiceAddress.of("web"))));
+        assertEquals("web", result(get(http, new RequestOptions().setServer(ServiceAddress.of("web")))));
     }
 
     @Test
@@ -123,7 +126,7 @@ class ServiceResolverTest extends CellTest {
                 .withAddressResolver(ServiceResolver.of(registry))
                 .build();
         assertEquals(Map.of("a", 1), answers(http, ServiceAddress.of("web"), 1));
-        TestCell.await(registry.resolve("web")).close();
+        result(registry.resolve("web")).close();
         offer("b", 1);
         assertEquals(Map.of("a", 2, "b", 2), answers(http, ServiceAddress.of("web"), 4));
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VirtualTime {
     // Close to the overflow, because nanoTime may be. Differences must still be correct.
-    private long nowNanos = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(30);
+    private volatile long nowNanos = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(30);
     private long sequence;
     private final long startNanos = nowNanos;
     private final PriorityQueue<Task> tasks =

@@ -1,5 +1,6 @@
 package io.lockservice.client.watch;
 
+import static io.lockservice.process.Waiting.result;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +8,8 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.node.Contents;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ class WatchCellTest extends CellTest {
     private static final String APP = "/ls/local/app";
 
     private static void write(LockServiceClient client, String name, String text) {
-        TestCell.await(client.call(NodeApi.writeFile(name, text.getBytes(UTF_8), true, false))
+        result(client.call(NodeApi.writeFile(name, text.getBytes(UTF_8), true, false))
                 .future());
     }
 
@@ -109,6 +110,7 @@ class WatchCellTest extends CellTest {
     }
 
     @Test
+    @LockServiceTest
     void allWatchesOfAClientGetEachEventOnceWhileTheirReplicaStops() throws InterruptedException {
         write(client(), APP + "/first", "");
         List<BlockingQueue<String>> watches = new ArrayList<>();
@@ -119,7 +121,7 @@ class WatchCellTest extends CellTest {
                 BlockingQueue<String> texts = new LinkedBlockingQueue<>();
                 watches.add(texts);
                 WatchListener listener = events -> events.forEach(event -> texts.add(String.valueOf(event.text())));
-                TestCell.await(Watch.of(client, APP, WatchOptions.tree().since(cellRevision(client)), listener)
+                result(Watch.of(client, APP, WatchOptions.tree().since(cellRevision(client)), listener)
                         .start());
             }
         }
@@ -127,7 +129,7 @@ class WatchCellTest extends CellTest {
         List<String> written = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             if (i == 10) {
-                cell.stop(cell.urls()[0]);
+                cell.stop(1);
             }
             // Some are too long for one message.
             written.add(i + "x".repeat(i % 3 * 20_000));
@@ -142,6 +144,6 @@ class WatchCellTest extends CellTest {
     }
 
     private static long cellRevision(LockServiceClient client) {
-        return TestCell.await(client.call(NodeApi.getStat(APP).raw()).future()).revision();
+        return result(client.call(NodeApi.getStat(APP).raw()).future()).revision();
     }
 }

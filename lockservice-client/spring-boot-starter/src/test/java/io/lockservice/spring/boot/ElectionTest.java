@@ -1,7 +1,7 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static io.lockservice.spring.boot.Instances.ROLE;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -181,7 +181,7 @@ class ElectionTest {
                 .orElseThrow();
         assertFalse(keeper.isDaemon());
         a.close();
-        await().until(() -> !keeper.isAlive());
+        until("the thread ends", () -> !keeper.isAlive());
     }
 
     @Test
@@ -202,7 +202,7 @@ class ElectionTest {
     void aCandidateThatIsRefusedSaysWhy() {
         try (Warnings warnings = new Warnings(LeaderElection.class)) {
             instances.start("a", ROLE, "lockservice.directory=/ls/another-cell/orders");
-            await().until(() -> warnings.text().contains("another-cell"));
+            until("the log warns", () -> warnings.text().contains("another-cell"));
         }
     }
 }

@@ -49,7 +49,7 @@ class ExitTest {
 
         @EventListener
         void granted(OnGrantedEvent event) {
-            Instances.until(STARTED);
+            Instances.workUntil(STARTED);
             if (!roles.stream().allMatch(Context::isLeader)) {
                 return;
             }

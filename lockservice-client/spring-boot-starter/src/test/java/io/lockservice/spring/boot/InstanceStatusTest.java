@@ -173,7 +173,7 @@ class InstanceStatusTest {
             };
             await("down not ready: an indicator threw java.lang.IllegalStateException");
             database = () -> {
-                Instances.until(over);
+                Instances.workUntil(over);
                 return "up";
             };
             await("down not ready: the indicators took more than 1000 ms");

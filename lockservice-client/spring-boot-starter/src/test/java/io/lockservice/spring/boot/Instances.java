@@ -1,6 +1,6 @@
 package io.lockservice.spring.boot;
 
-import static org.awaitility.Awaitility.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.LockServiceClient;
@@ -96,11 +96,13 @@ final class Instances implements AutoCloseable {
     /** Waits until the role {@code dispatcher} has so many candidates, with its leader. */
     void awaitCandidates(int count) {
         LeaderLatch observer = LeaderLatch.of(cell.client("observer"), leadership, ElectionOptions.named("observer"));
-        await().until(() -> LockServiceCell.await(observer.participants()).size() == count);
+        until(
+                "all candidates stand",
+                () -> LockServiceCell.await(observer.participants()).size() == count);
     }
 
     /** Work that ignores interrupts. */
-    static void until(CountDownLatch over) {
+    static void workUntil(CountDownLatch over) {
         while (over.getCount() > 0) {
             try {
                 over.await();

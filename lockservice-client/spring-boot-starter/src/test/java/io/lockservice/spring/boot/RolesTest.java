@@ -1,7 +1,7 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static io.lockservice.spring.boot.Instances.ROLE;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -108,8 +108,9 @@ class RolesTest {
         var given = new LockRegistryLeaderInitiator(new DefaultLockRegistry(), new DefaultCandidate("a", role));
         var a = instances.start("a", own -> own.registerBean(LockRegistryLeaderInitiator.class, () -> given), ROLE);
         assertSame(given, a.getBean(LockRegistryLeaderInitiator.class));
-        await().until(() ->
-                given.getContext().isLeader() && a.getBean(Context.class).isLeader());
+        until(
+                "both contexts lead",
+                () -> given.getContext().isLeader() && a.getBean(Context.class).isLeader());
         assertEquals(role.equals("cleaner") ? "a" : "", instances.holder(instances.leadership));
     }
 
@@ -160,7 +161,7 @@ class RolesTest {
                 own -> {
                     Instances.on(own, OnRevokedEvent.class, event -> own.close());
                     Instances.on(own, OnRevokedEvent.class, event -> instances.diary.add("the last listener"));
-                    Instances.on(own, ContextClosedEvent.class, event -> Instances.until(over));
+                    Instances.on(own, ContextClosedEvent.class, event -> Instances.workUntil(over));
                 },
                 ROLE);
         instances.expect("a leads");
@@ -225,7 +226,7 @@ class RolesTest {
                 },
                 ROLE);
         instances.expect("a leads", "a is revoked", "a leads");
-        await().until(source::isRunning);
+        until("the source runs", source::isRunning);
     }
 
     private static Consumer<AnnotationConfigApplicationContext> with(IntegrationFlow flow) {
@@ -244,7 +245,7 @@ class RolesTest {
 
     private void work() {
         instances.diary.add("work begins");
-        Instances.until(over);
+        Instances.workUntil(over);
         instances.diary.add("work ends");
     }
 
@@ -280,7 +281,7 @@ class RolesTest {
                 .get();
         var a = instances.start("a", with(flow), ROLE);
         instances.expect("a leads");
-        await().until(() -> orders.getSubscriberCount() == 1);
+        until("the channel has its subscriber", () -> orders.getSubscriberCount() == 1);
         new Thread(() -> orders.send(new GenericMessage<>("order"))).start();
         yieldDuringWork(a);
     }
@@ -297,7 +298,7 @@ class RolesTest {
                 ROLE,
                 "spring.lifecycle.timeout-per-shutdown-phase=1h");
         instances.expect("a leads", "a is revoked", "left");
-        await().until(() -> instances.holder(instances.leadership).isEmpty());
+        until("nobody leads", () -> instances.holder(instances.leadership).isEmpty());
     }
 
     static final class Annotated {
@@ -322,7 +323,7 @@ class RolesTest {
                 List.of(false, false, false),
                 List.copyOf(roles.getEndpointsRunningStatus("dispatcher").values()));
         a.close();
-        await().until(() -> roles.allEndpointsRunning("dispatcher"));
+        until("the endpoints run", () -> roles.allEndpointsRunning("dispatcher"));
     }
 
     @Test

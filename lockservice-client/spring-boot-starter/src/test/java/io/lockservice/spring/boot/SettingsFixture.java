@@ -1,6 +1,6 @@
 package io.lockservice.spring.boot;
 
-import static org.awaitility.Awaitility.await;
+import static io.lockservice.process.Waiting.until;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
@@ -8,11 +8,9 @@ import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.testkit.ClientNetwork;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +22,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
@@ -98,9 +97,7 @@ abstract class SettingsFixture {
         LockServiceCell.await(writer.execute(Operation.delete(Paths.node(name) + "?recursive=true")));
     }
 
-    static void until(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofSeconds(30))
-                .until(condition);
+    static void awaitLogged(CapturedOutput output, String words) {
+        until("the log says " + words, () -> output.getAll().contains(words));
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -218,7 +219,7 @@ class SettingsImportTest extends SettingsFixture {
         assertNull(environment.getProperty("a"));
         assertThat(output).contains("starts without its settings");
         network.heal();
-        until(() -> "1".equals(environment.getProperty("a")));
+        until("the change arrives", () -> "1".equals(environment.getProperty("a")));
     }
 
     @Test

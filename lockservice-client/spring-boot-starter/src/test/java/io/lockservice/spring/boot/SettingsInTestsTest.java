@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockservice.client.Session;
@@ -30,6 +31,6 @@ class SettingsInTestsTest {
         Nodes.of(session)
                 .createFile("/ls/local/config/orders.yml", "size: 3".getBytes(UTF_8), false)
                 .await();
-        SettingsFixture.until(() -> "3".equals(environment.getProperty("size")));
+        until("the change arrives", () -> "3".equals(environment.getProperty("size")));
     }
 }

@@ -66,10 +66,10 @@ class SettingsPostProcessorsTest extends SettingsFixture {
                     .getEnvironment();
             String id = environment.getProperty("id");
             write("shop.yml", "guest: Bob");
-            until(() -> output.getAll().contains("gives new values"));
+            awaitLogged(output, "gives new values");
             assertEquals("hello Bob " + id, environment.resolvePlaceholders("${greeting} ${id}"));
             write("shop.yml", "guest: Eve\nlogging.level.a: loud");
-            until(() -> output.getAll().contains("refuses the change"));
+            awaitLogged(output, "refuses the change");
             assertEquals("hello Bob Bob", environment.resolvePlaceholders("${greeting} ${" + EXPORTED + "}"));
         } finally {
             System.clearProperty(EXPORTED);

@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -328,7 +329,7 @@ class SettingsRefreshTest extends SettingsFixture {
         }
 
         void awaitValues(int size, int width) {
-            until(() -> shop.getSize() == size && door.width() == width);
+            until("the change arrives", () -> shop.getSize() == size && door.width() == width);
         }
     }
 
@@ -342,13 +343,13 @@ class SettingsRefreshTest extends SettingsFixture {
         write("application.yml", "shop.size: 2\ndoor.width: 2\nshop.hosts: [a, b]");
         running.awaitValues(2, 2);
         write("shop.properties", "shop.hosts[0]=a");
-        until(() -> running.shop.getHosts().equals(List.of("a")));
+        until("the change arrives", () -> running.shop.getHosts().equals(List.of("a")));
         set(3, 3);
         running.awaitValues(3, 3);
         delete("shop.yml");
         running.awaitValues(2, 2);
         delete("");
-        until(() -> running.door.width() == 1);
+        until("the change arrives", () -> running.door.width() == 1);
         assertNull(running.context.getEnvironment().getProperty("shop.size"));
         set(4, 4);
         running.awaitValues(4, 4);
@@ -368,7 +369,7 @@ class SettingsRefreshTest extends SettingsFixture {
             LockServiceCell.await(
                     writer.execute(Operation.post(Paths.TRANSACTIONS).json(JsonObject.of("then", writes))));
         }
-        until(() -> seen.contains("40=40"));
+        until("the change arrives", () -> seen.contains("40=40"));
         assertThat(seen).allMatch(pair -> pair.matches("(\\d+)=\\1"));
     }
 
@@ -382,7 +383,7 @@ class SettingsRefreshTest extends SettingsFixture {
         Running running = new Running();
         write("other.yml", "shop.size: 9");
         write("application.yml", "# overridden\nshop.size: 9");
-        until(() -> output.getAll().contains("leaves the application's settings as they are"));
+        awaitLogged(output, "leaves the application's settings as they are");
         set(2, 3);
         running.awaitValues(2, 3);
         assertEquals(List.of(Set.of("door.width")), running.changes);
@@ -401,7 +402,7 @@ class SettingsRefreshTest extends SettingsFixture {
                 List.of("door.width: 3\nfixed.port: http", "'fixed.port'"));
         for (List<String> each : filesAndMessages) {
             write("shop.yml", each.get(0));
-            until(() -> output.getAll().contains(each.get(1)));
+            awaitLogged(output, each.get(1));
             assertEquals("2,2", running.context.getEnvironment().resolvePlaceholders("${shop.size},${door.width}"));
             assertEquals(List.of(2, 2), List.of(running.shop.getSize(), running.door.width()));
         }
@@ -415,12 +416,12 @@ class SettingsRefreshTest extends SettingsFixture {
         write("shop.yml", "old.size: 1");
         start(OldApplication.class);
         write("shop.yml", "old: {all.a: new, name: new, part.name: new, size: large}");
-        until(() -> output.getAll().contains("'old.size'"));
+        awaitLogged(output, "'old.size'");
         assertEquals(Map.of(), Old.VALUES);
         write("shop.yml", "old: {name: good, size: 1}");
-        until(() -> output.getAll().contains("gives new values"));
+        awaitLogged(output, "gives new values");
         write("shop.yml", "old: {name: new, size: -1}");
-        until(() -> output.getAll().contains("no size is negative"));
+        awaitLogged(output, "no size is negative");
         assertEquals(Map.of("name", "good"), Old.VALUES);
     }
 
@@ -428,7 +429,7 @@ class SettingsRefreshTest extends SettingsFixture {
     void nestedMapsWithoutSettersGetTheirFirstEntries(CapturedOutput output) {
         Old old = start(OldApplication.class).getBean(Old.class);
         write("shop.yml", "old: {part.limits.a: 1, parts: [limits.b: 2]}");
-        until(() -> output.getAll().contains("change of"));
+        awaitLogged(output, "change of");
         assertEquals(Map.of("a", 1), old.getPart().getLimits());
         assertEquals(Map.of("b", 2), old.getParts().get(0).getLimits());
     }
@@ -438,7 +439,7 @@ class SettingsRefreshTest extends SettingsFixture {
         write("shop.yml", "shop.size: 1");
         ConfigurableApplicationContext context = start(Detours.class);
         write("shop.yml", "shop.size: 2");
-        until(() -> output.getAll().contains("gives new values"));
+        awaitLogged(output, "gives new values");
         for (String door : List.of("byCall", "byProvider", "byLookup", "byPrototype", "byNestedName")) {
             assertEquals(2, context.getBean(door, Door.class).width(), door);
         }
@@ -472,11 +473,11 @@ class SettingsRefreshTest extends SettingsFixture {
                         "door.width: 2\nchecked.height: 301cm", "too high")
                 .forEach((file, message) -> {
                     write("shop.yml", file);
-                    until(() -> output.getAll().contains(message));
+                    awaitLogged(output, message);
                     assertEquals("1,1cm", environment.resolvePlaceholders("${door.width},${checked.height}"));
                 });
         write("shop.yml", "door.width: 2\nchecked.height: 2cm");
-        until(() -> "2cm".equals(environment.getProperty("checked.height")));
+        until("the change arrives", () -> "2cm".equals(environment.getProperty("checked.height")));
     }
 
     @Test
@@ -494,13 +495,13 @@ class SettingsRefreshTest extends SettingsFixture {
         });
         created.clear();
         write("shop.yml", "base: 2");
-        until(() -> output.getAll().contains("gives new values to [base, door.width]"));
+        awaitLogged(output, "gives new values to [base, door.width]");
         assertThat(created).containsExactlyInAnyOrder("byValue2", "byDoor2", "byEnvironment2");
         assertThat(shop.getHosts()).isSameAs(hosts);
         assertEquals(List.of(2), announced);
         created.clear();
         write("shop.yml", "base: 2\nshop.size: 3");
-        until(() -> output.getAll().contains("gives new values to [shop.size]"));
+        awaitLogged(output, "gives new values to [shop.size]");
         assertThat(created).containsExactlyInAnyOrder("byProperties3", "byEnvironment2");
         assertThat(output.getAll())
                 .containsOnlyOnce("The bean 'byValue' was created again: it uses [door.width]")
@@ -520,19 +521,21 @@ class SettingsRefreshTest extends SettingsFixture {
                 .collect(Collectors.joining(" "));
         logging.setLogLevel("own", LogLevel.ERROR);
         write("shop.yml", "logging.level: {early: debug, own: trace, both: trace, root: warn}");
-        until(() ->
-                logging.getLoggerConfiguration("two") != null && levels.get().equals("DEBUG TRACE TRACE WARN"));
+        until(
+                "the change arrives",
+                () -> logging.getLoggerConfiguration("two") != null
+                        && levels.get().equals("DEBUG TRACE TRACE WARN"));
         delete("shop.yml");
-        until(() -> levels.get().equals("INFO ERROR INFO INFO"));
+        until("the change arrives", () -> levels.get().equals("INFO ERROR INFO INFO"));
     }
 
     @Test
     void aRefreshedBeanLeavesNoSession(CapturedOutput output) {
         ConfigurableApplicationContext context = start(WithSessions.class);
         set(1, 13);
-        until(() -> output.getAll().contains("no door is 13 wide"));
+        awaitLogged(output, "no door is 13 wide");
         set(1, 2);
-        until(() -> output.getAll().contains("gives new values"));
+        awaitLogged(output, "gives new values");
         assertEquals(
                 List.of(true, true, true, false),
                 context.getBean(WithSessions.class).own.stream()
@@ -547,7 +550,7 @@ class SettingsRefreshTest extends SettingsFixture {
         set(2, 2);
         Running running = new Running();
         set(3, 13);
-        until(() -> output.getAll().contains("no door is 13 wide"));
+        awaitLogged(output, "no door is 13 wide");
         assertEquals(List.of(2, 2), List.of(running.shop.getSize(), running.door.width()));
     }
 
@@ -558,7 +561,7 @@ class SettingsRefreshTest extends SettingsFixture {
                 start(Application.class, "spring.main.lazy-initialization=true").getBean(Door.class);
         assertEquals(2, door.width());
         set(3, 13);
-        until(() -> output.getAll().contains("no door is 13 wide"));
+        awaitLogged(output, "no door is 13 wide");
         assertEquals(2, door.width());
     }
 
@@ -570,7 +573,7 @@ class SettingsRefreshTest extends SettingsFixture {
             throw new AssertionError("a mistake");
         });
         set(2, 2);
-        until(() -> output.getAll().contains("gives new values"));
+        awaitLogged(output, "gives new values");
         set(3, 3);
         running.awaitValues(3, 3);
     }
@@ -582,11 +585,11 @@ class SettingsRefreshTest extends SettingsFixture {
             throw new IllegalStateException("the database is down");
         });
         set(2, 2);
-        until(() -> output.getAll().contains("gives new values"));
+        awaitLogged(output, "gives new values");
         assertEquals(2, running.door.width());
         assertThat(output).contains("both the old and the new settings", "the database is down");
         set(2, 13);
-        until(() -> output.getAll().contains("no door is 13 wide"));
+        awaitLogged(output, "no door is 13 wide");
         assertEquals(2, running.door.width());
     }
 
@@ -594,17 +597,17 @@ class SettingsRefreshTest extends SettingsFixture {
     void theLogSaysThatARecordNeedsARestart(CapturedOutput output) {
         new Running();
         write("shop.yml", "fixed.port: 2");
-        until(() -> output.getAll().contains("Fixed gets its values through its constructor"));
+        awaitLogged(output, "Fixed gets its values through its constructor");
     }
 
     @Test
     void writersDoNotWaitForASlowApplication() {
         Running running = new Running();
         CountDownLatch over = new CountDownLatch(1);
-        running.onChange(keys -> Instances.until(over));
+        running.onChange(keys -> Instances.workUntil(over));
         try {
             set(2, 2);
-            until(() -> running.changes.size() == 1);
+            until("the change arrives", () -> running.changes.size() == 1);
             for (int i = 3; i <= 9; i++) {
                 set(i, i);
             }
@@ -646,7 +649,7 @@ class SettingsRefreshTest extends SettingsFixture {
         running.awaitValues(3, 3);
         network.partition();
         set(4, 4);
-        until(() -> output.getAll().contains("is not up to date"));
+        awaitLogged(output, "is not up to date");
         assertEquals(List.of(3, 3), List.of(running.shop.getSize(), running.door.width()));
         network.heal();
         running.awaitValues(4, 4);

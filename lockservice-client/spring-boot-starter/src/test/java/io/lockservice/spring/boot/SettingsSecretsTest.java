@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -97,15 +98,15 @@ class SettingsSecretsTest extends SettingsFixture {
         Environment environment = context.getEnvironment();
         Safe safe = context.getBean(Safe.class);
         write("shop.yml", "safe.pin: " + cipher("2"));
-        until(() -> safe.pins.size() == 2);
+        until("the change arrives", () -> safe.pins.size() == 2);
         write("shop.yml", "safe.pin: '{cipher}00'");
-        until(() -> output.getAll().contains("keeps its settings: Cannot decrypt: key=safe.pin"));
+        awaitLogged(output, "keeps its settings: Cannot decrypt: key=safe.pin");
         assertEquals(Set.of(), context.getBean(ContextRefresher.class).refresh());
         assertEquals("2", environment.getProperty("safe.pin"));
         write("shop.yml", "safe.pin: 3");
-        until(() -> safe.pins.contains(3));
+        until("the change arrives", () -> safe.pins.contains(3));
         write("shop.yml", "safe.pin: " + cipher("4"));
-        until(() -> safe.pins.contains(4));
+        until("the change arrives", () -> safe.pins.contains(4));
         assertEquals(List.of(1, 2, 2, 3, 4), safe.pins);
     }
 
@@ -124,14 +125,14 @@ class SettingsSecretsTest extends SettingsFixture {
         Safe safe = context.getBean(Safe.class);
         String pin = "safe.pin: ENC(" + jasypt.encrypt("1") + ")";
         write("shop.yml", pin);
-        until(() -> safe.pins.size() == 1);
+        until("the change arrives", () -> safe.pins.size() == 1);
         write("shop.yml", pin + "\nsafe.size: large");
-        until(() -> output.getAll().contains("'safe.size'"));
+        awaitLogged(output, "'safe.size'");
         assertEquals("1", context.getEnvironment().getProperty("safe.pin"));
         write("shop.yml", pin + "\nother: ENC(typo)");
-        until(() -> output.getAll().contains("reading other fails"));
+        awaitLogged(output, "reading other fails");
         write("shop.yml", pin + " # as before");
-        until(() -> output.getAll().contains("leaves the application's settings as they are"));
+        awaitLogged(output, "leaves the application's settings as they are");
         assertEquals("1", context.getEnvironment().getProperty("safe.pin"));
         assertEquals(List.of(1), safe.pins);
     }
@@ -150,17 +151,17 @@ class SettingsSecretsTest extends SettingsFixture {
             try (Connection inUse = pool.getConnection()) {
                 sql.execute("create user green password 'new' admin");
                 writeLogin(url, "green", "typo");
-                until(() -> output.getAll().contains("refuses the change"));
+                awaitLogged(output, "refuses the change");
                 assertEquals("old", pool.getPassword());
                 writeLogin(url, "green", "new");
-                until(() -> output.getAll().contains("never refreshes the bean 'dataSource'"));
+                awaitLogged(output, "never refreshes the bean 'dataSource'");
                 assertEquals("BLUE", inUse.getMetaData().getUserName());
                 assertThat(inUse.isValid(0)).isTrue();
             }
             assertThat(usersOfAllConnections(pool)).containsOnly("GREEN");
             sql.execute("create user red password 'new' admin");
             writeLogin(url, "red", "new");
-            until(() -> output.getAll().contains("gives new values to [spring.datasource.username]"));
+            awaitLogged(output, "gives new values to [spring.datasource.username]");
             assertThat(usersOfAllConnections(pool)).containsOnly("RED");
         }
     }
@@ -184,13 +185,15 @@ class SettingsSecretsTest extends SettingsFixture {
                 }
             });
             pool.getConnection().close();
-            until(loggedIn::isDone);
+            until("the login is done", loggedIn::isDone);
             writeLogin(url, "green", "new");
             HikariPoolMXBean counts = pool.getHikariPoolMXBean();
-            until(() -> output.getAll().contains("gives new values")
-                    || (counts.getTotalConnections() == 0 && counts.getThreadsAwaitingConnection() > 0));
+            until(
+                    "the change arrives",
+                    () -> output.getAll().contains("gives new values")
+                            || (counts.getTotalConnections() == 0 && counts.getThreadsAwaitingConnection() > 0));
             mayJoinPool.complete(true);
-            until(() -> output.getAll().contains("gives new values"));
+            awaitLogged(output, "gives new values");
             assertThat(usersOfAllConnections(pool)).containsOnly("GREEN");
         } finally {
             mayJoinPool.complete(true);

@@ -1,6 +1,6 @@
 package io.lockservice.spring.boot;
 
-import static org.awaitility.Awaitility.await;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -58,7 +58,7 @@ class SpringTestsTest {
     private static final Set<LockServiceCell> OWN = new HashSet<>();
 
     private static void assertLeadsIn(LockServiceClient client, Context context) {
-        await().until(context::isLeader);
+        until("the application leads", context::isLeader);
         assertTrue(LockServiceCell.await(LeaderElection.currentLeader(client, "/ls/local/application/locks/dispatcher"))
                 .isPresent());
     }

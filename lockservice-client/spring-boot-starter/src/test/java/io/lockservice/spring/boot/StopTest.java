@@ -1,7 +1,7 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static io.lockservice.spring.boot.Instances.ROLE;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -109,7 +109,7 @@ class StopTest {
 
     private void work() {
         instances.diary.add("work begins");
-        Instances.until(over);
+        Instances.workUntil(over);
         instances.diary.add("work ends");
     }
 
@@ -230,7 +230,7 @@ class StopTest {
                         scheduler.configureTasks(registrar);
                         registrar.addFixedRateTask(
                                 () -> {
-                                    Instances.until(leads);
+                                    Instances.workUntil(leads);
                                     work();
                                 },
                                 Duration.ofHours(1));
@@ -316,12 +316,12 @@ class StopTest {
         instances.expect("first leads");
         var a = instances.start("a", Kind.POOL::addTo, ROLE);
         LockServiceClient client = a.getBean(LockServiceClient.class);
-        await().until(() -> !client.sessions().isEmpty());
+        until("the client has a session", () -> !client.sessions().isEmpty());
         instances.start("b", ROLE);
         a.getBean("workers", Executor.class).execute(this::work);
         instances.expect("work begins");
         new Thread(a::close).start();
-        await().until(() -> client.sessions().isEmpty());
+        until("the session is closed", () -> client.sessions().isEmpty());
         first.close();
         instances.expect("first is revoked", "b leads");
     }

@@ -36,6 +36,8 @@ import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.hamcrest.Matchers;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -254,7 +256,10 @@ class ApplicationBuildsIT {
             for (Path jar : builds.classPath(build)) {
                 path.add(jar.toUri().toURL());
             }
-            path.add(getClass().getProtectionDomain().getCodeSource().getLocation());
+            // The programs wait with Awaitility, which needs Hamcrest.
+            Stream.of(getClass(), Awaitility.class, Matchers.class)
+                    .forEach(each ->
+                            path.add(each.getProtectionDomain().getCodeSource().getLocation()));
             classes = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
             loaders.put(build, classes);
         }

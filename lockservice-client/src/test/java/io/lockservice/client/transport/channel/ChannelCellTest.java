@@ -1,13 +1,14 @@
 package io.lockservice.client.transport.channel;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
-import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.Tls;
+import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.client.time.VertxLoop;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Channels to a real cell, and no HTTP beside them. */
+@LockServiceTest
 class ChannelCellTest extends CellTest {
     private static final String FILE = "/v1/files/ls/local/big?parents=true";
 
@@ -46,8 +48,8 @@ class ChannelCellTest extends CellTest {
 
     @AfterEach
     void disconnect() {
-        TestCell.await(transport.close());
-        TestCell.await(vertx.close());
+        result(transport.close());
+        result(vertx.close());
     }
 
     private static final class NoHttp implements Transport {
@@ -68,7 +70,7 @@ class ChannelCellTest extends CellTest {
     }
 
     private Response done(HttpMethod method, String path, Map<String, String> headers, @Nullable Buffer body) {
-        return TestCell.await(send(Lane.CALL, method, path, headers, body));
+        return result(send(Lane.CALL, method, path, headers, body));
     }
 
     private String session() {
@@ -126,12 +128,12 @@ class ChannelCellTest extends CellTest {
             String path = "/v1/files/ls/local/f" + i;
             writes.add(send(Lane.CALL, HttpMethod.PUT, path, Map.of(), content));
         }
-        writes.forEach(write -> assertTrue(TestCell.await(write).succeeded()));
+        writes.forEach(write -> assertTrue(result(write).succeeded()));
         List<Future<Response>> reads = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             reads.add(send(Lane.CALL, HttpMethod.GET, "/v1/files/ls/local/f" + i, Map.of(), null));
         }
-        reads.forEach(read -> assertEquals(content, TestCell.await(read).body()));
+        reads.forEach(read -> assertEquals(content, result(read).body()));
     }
 
     @Test
@@ -147,11 +149,11 @@ class ChannelCellTest extends CellTest {
         for (int i = 0; i < 50; i++) {
             Future<Response> alive =
                     send(Lane.KEEP_ALIVE, HttpMethod.POST, "/v1/sessions/" + one + "/keepalive", Map.of(), null);
-            assertEquals(200, TestCell.await(alive).status());
+            assertEquals(200, result(alive).status());
         }
         assertFalse(waiting.isComplete());
         assertEquals(200, done(HttpMethod.DELETE, lock, first, null).status());
-        assertEquals(200, TestCell.await(waiting).status());
+        assertEquals(200, result(waiting).status());
     }
 
     @Test
@@ -162,7 +164,7 @@ class ChannelCellTest extends CellTest {
             for (int i = 0; i < 500; i++) {
                 calls.add(send(Lane.CALL, HttpMethod.GET, "/v1/sessions/" + session, Map.of(), null));
             }
-            calls.forEach(call -> assertEquals(200, TestCell.await(call).status()));
+            calls.forEach(call -> assertEquals(200, result(call).status()));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.client.transport.channel;
 
+import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -11,6 +12,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.transport.Response;
+import io.lockservice.process.Waiting;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -55,12 +57,11 @@ class ChannelTransportTest {
         volatile int refusesWith;
 
         Replica() {
-            server = ChannelTransportTest.await(
-                    vertx.createHttpServer(new HttpServerOptions().addWebSocketSubProtocol("lockservice.v1"))
-                            .webSocketHandshakeHandler(this::upgrade)
-                            .webSocketHandler(this::opened)
-                            .requestHandler(this::http)
-                            .listen(0, "127.0.0.1"));
+            server = result(vertx.createHttpServer(new HttpServerOptions().addWebSocketSubProtocol("lockservice.v1"))
+                    .webSocketHandshakeHandler(this::upgrade)
+                    .webSocketHandler(this::opened)
+                    .requestHandler(this::http)
+                    .listen(0, "127.0.0.1"));
         }
 
         String url() {
@@ -111,7 +112,7 @@ class ChannelTransportTest {
         volatile boolean drops;
 
         Relay(Replica to) {
-            server = ChannelTransportTest.await(vertx.createNetServer()
+            server = result(vertx.createNetServer()
                     .connectHandler(client -> {
                         client.pause();
                         vertx.createNetClient()
@@ -141,7 +142,7 @@ class ChannelTransportTest {
     @AfterEach
     void close() {
         clients.forEach(LockServiceClient::close);
-        await(vertx.close());
+        result(vertx.close());
     }
 
     private LockServiceClient client(ClientOptions options) {
@@ -149,14 +150,6 @@ class ChannelTransportTest {
         LockServiceClient client = LockServiceClient.connect(options.followLeader(false));
         clients.add(client);
         return client;
-    }
-
-    private static <T> T await(Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
     }
 
     private static Throwable failure(Future<?> future) {
@@ -184,11 +177,11 @@ class ChannelTransportTest {
         JsonObject first = replica.next();
         JsonObject second = replica.next();
         answer(channel, second, "{\"n\":2}");
-        assertEquals(2, await(two).json().path("n").asInt());
+        assertEquals(2, result(two).json().path("n").asInt());
         assertFalse(one.isComplete());
         answer(channel, first, "{\"n\":1, \"t\":\"\u20ac\"}");
-        assertEquals("{\"n\":1, \"t\":\"\u20ac\"}", await(one).body().toString());
-        assertEquals("3", await(one).header("lockservice-epoch"));
+        assertEquals("{\"n\":1, \"t\":\"\u20ac\"}", result(one).body().toString());
+        assertEquals("3", result(one).header("lockservice-epoch"));
         assertEquals(List.of("/v1/channel Bearer secret null"), replica.upgrades);
         assertEquals(0, first.getJsonObject("body").getInteger("waitMs"));
         assertNull(first.getJsonObject("headers").getString("Authorization"));
@@ -206,7 +199,7 @@ class ChannelTransportTest {
         channel.writePing(Buffer.buffer("x"));
         channel.writeFrame(WebSocketFrame.continuationFrame(Buffer.buffer(text.substring(9, 12)), false));
         channel.writeFrame(WebSocketFrame.continuationFrame(Buffer.buffer(text.substring(12)), true));
-        assertEquals("{}", await(call).body().toString());
+        assertEquals("{}", result(call).body().toString());
     }
 
     @Test
@@ -229,7 +222,7 @@ class ChannelTransportTest {
             assertEquals(keys.get(i), again.getJsonObject("headers").getString("Idempotency-Key"));
             answer(other, again, "{}");
         }
-        writes.forEach(ChannelTransportTest::await);
+        writes.forEach(Waiting::result);
     }
 
     @Test
@@ -245,7 +238,7 @@ class ChannelTransportTest {
         JsonObject again = b.next();
         assertEquals(key, again.getJsonObject("headers").getString("Idempotency-Key"));
         answer(b.channel(), again, "{}");
-        assertTrue(await(wait).succeeded());
+        assertTrue(result(wait).succeeded());
     }
 
     @Test
@@ -253,10 +246,10 @@ class ChannelTransportTest {
         Replica replica = new Replica();
         replica.refusesWith = 404;
         LockServiceClient client = client(ClientOptions.of(replica.url()));
-        assertEquals("http", await(client.execute(WRITE)).json().path("by").asText());
+        assertEquals("http", result(client.execute(WRITE)).json().path("by").asText());
         assertEquals(
                 "http",
-                await(client.execute(Operation.get("/v1/cell")))
+                result(client.execute(Operation.get("/v1/cell")))
                         .json()
                         .path("by")
                         .asText());
@@ -266,23 +259,23 @@ class ChannelTransportTest {
 
     @Test
     void aServerWithoutWebSocketsIsUsedOverHttp() {
-        HttpServer plain = await(vertx.createHttpServer()
+        HttpServer plain = result(vertx.createHttpServer()
                 .requestHandler(request ->
                         request.response().putHeader("Lockservice-Replica", "1").end("{\"by\":\"http\"}"))
                 .listen(0, "127.0.0.1"));
         LockServiceClient client = client(ClientOptions.of("http://127.0.0.1:" + plain.actualPort()));
-        assertEquals("http", await(client.execute(WRITE)).json().path("by").asText());
+        assertEquals("http", result(client.execute(WRITE)).json().path("by").asText());
     }
 
     @Test
     void anotherProtocolIsNoChannel() {
-        HttpServer other = await(vertx.createHttpServer()
+        HttpServer other = result(vertx.createHttpServer()
                 .webSocketHandler(socket -> socket.writeTextMessage("hi"))
                 .requestHandler(request ->
                         request.response().putHeader("Lockservice-Replica", "1").end("{\"by\":\"http\"}"))
                 .listen(0, "127.0.0.1"));
         LockServiceClient client = client(ClientOptions.of("http://127.0.0.1:" + other.actualPort()));
-        assertEquals("http", await(client.execute(WRITE)).json().path("by").asText());
+        assertEquals("http", result(client.execute(WRITE)).json().path("by").asText());
     }
 
     @Test
@@ -293,7 +286,7 @@ class ChannelTransportTest {
         ServerWebSocket channel = replica.channel();
         replica.next();
         channel.writeBinaryMessage(Buffer.buffer("{}"));
-        assertEquals("http", await(call).json().path("by").asText(), "repeated, by HTTP");
+        assertEquals("http", result(call).json().path("by").asText(), "repeated, by HTTP");
     }
 
     @Test
@@ -306,7 +299,7 @@ class ChannelTransportTest {
         replica.next();
         Future<Void> gone = Future.future(promise -> channel.closeHandler(ignored -> promise.complete()));
         client.close();
-        await(gone);
+        result(gone);
         assertInstanceOf(RuntimeException.class, failure(call));
     }
 
@@ -314,7 +307,7 @@ class ChannelTransportTest {
     void channelsCanBeSwitchedOff() {
         Replica replica = new Replica();
         LockServiceClient client = client(ClientOptions.of(replica.url()).channel(false));
-        assertEquals("http", await(client.execute(WRITE)).json().path("by").asText());
+        assertEquals("http", result(client.execute(WRITE)).json().path("by").asText());
         assertEquals(List.of(), replica.upgrades);
     }
 
@@ -327,6 +320,6 @@ class ChannelTransportTest {
                 .onComplete(promise));
         ServerWebSocket channel = replica.channel();
         answer(channel, replica.next(), "{}");
-        assertTrue(await(call).succeeded());
+        assertTrue(result(call).succeeded());
     }
 }

@@ -1,11 +1,11 @@
 package io.lockservice.example.tests;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.LockService;
 import io.lockservice.client.internal.libraries.Library;
-import io.lockservice.process.Backoff;
 import io.lockservice.process.MavenBuilds;
 import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
@@ -208,11 +208,10 @@ class HostsIT {
     private void assertHandOver(RunningProgram first, RunningProgram second, String lock) throws Exception {
         awaitOnce(first, LEADS);
         LockService operator = cell.client("operator");
-        for (Backoff backoff = new Backoff();
-                operator.request("GET", "/v1/locks" + lock, "").contains("\"waiters\":[]"); ) {
+        until("the second program waits", () -> {
             assertTrue(second.process().isAlive(), () -> second.all("(.+)").toString());
-            backoff.pause();
-        }
+            return !operator.request("GET", "/v1/locks" + lock, "").contains("\"waiters\":[]");
+        });
         assertEquals(List.of(), second.all(LEADS));
         first.kill();
         second.await(LEADS);
@@ -230,13 +229,11 @@ class HostsIT {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
-        for (Backoff backoff = new Backoff(); ; backoff.pause()) {
-            HttpResponse<String> reply = http.send(request, HttpResponse.BodyHandlers.ofString());
-            if (reply.statusCode() == 200) {
-                assertEquals(wanted, reply.body());
-                return;
-            }
-        }
+        HttpResponse<String> reply = until(
+                request + " succeeds",
+                () -> http.send(request, HttpResponse.BodyHandlers.ofString()),
+                each -> each.statusCode() == 200);
+        assertEquals(wanted, reply.body());
     }
 
     private RunningProgram startSpring(String name, String instance) throws Exception {

@@ -1,7 +1,8 @@
 package io.lockservice.example.tests;
 
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
@@ -125,14 +126,12 @@ class ShopIT extends ExampleFixture {
         for (String server : cell.dnsServers()) {
             HostAndPort at = HostAndPort.parseAuthority(server, -1);
             DnsClient dns = vertx.createDnsClient(at.port(), at.host());
-            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            List<String> targets;
-            do {
-                targets = LockServiceCell.await(dns.resolveSRV("_prices._tcp.service.test.ls")).stream()
-                        .map(SrvRecord::target)
-                        .toList();
-                assertTrue(System.nanoTime() - endNanos < 0, server + " still says " + targets);
-            } while (!targets.equals(List.of(target)));
+            until(
+                    server + " names only " + target,
+                    () -> result(dns.resolveSRV("_prices._tcp.service.test.ls")).stream()
+                            .map(SrvRecord::target)
+                            .toList(),
+                    List.of(target)::equals);
         }
     }
 }

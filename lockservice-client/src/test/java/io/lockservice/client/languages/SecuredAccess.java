@@ -1,12 +1,12 @@
 package io.lockservice.client.languages;
 
+import static io.lockservice.process.Waiting.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
-import io.lockservice.process.Backoff;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
 import io.vertx.core.json.JsonObject;
@@ -25,8 +25,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** A replica with TLS that accepts only client certificates and JWTs. Both prove the principal {@code app}. */
-final class SecuredCell implements AutoCloseable {
+/** The settings and credentials for a replica with TLS that accepts only certificates and JWTs. Both prove the principal {@code app}. */
+final class SecuredAccess {
     private static final Base64.Encoder BASE_64 = Base64.getUrlEncoder().withoutPadding();
 
     private final CellProcesses cell;
@@ -34,7 +34,9 @@ final class SecuredCell implements AutoCloseable {
     private final KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     private final Path token;
 
-    SecuredCell(Path directory) throws IOException, GeneralSecurityException {
+    /** Configures a cell that is not started yet. */
+    SecuredAccess(CellProcesses cell, Path directory) throws IOException, GeneralSecurityException {
+        this.cell = cell;
         token = directory.resolve("app.token");
         certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(30));
         certificates.add(
@@ -42,16 +44,19 @@ final class SecuredCell implements AutoCloseable {
         String key = Base64.getEncoder().encodeToString(keys.getPublic().getEncoded());
         Files.writeString(
                 directory.resolve("login.pem"), "-----BEGIN PUBLIC KEY-----\n" + key + "\n-----END PUBLIC KEY-----\n");
-        cell = new CellProcesses(directory, "-XX:+UseSerialGC");
+
         cell.members(1);
         cell.configure("""
                 tls: {certificate: certs/replica-1.pem, key: certs/replica-1.key, authority: certs/authority.pem, http: true}
                 security:
                   jwt: {keys: login.pem, issuer: login, audience: lockservice, leewayMs: 0}""");
-        cell.start(1);
-        for (Backoff backoff = new Backoff(); !cell.log(1).contains(" answers at "); backoff.pause()) {
+    }
+
+    void awaitReplica() {
+        until("the replica listens", () -> {
             assertTrue(cell.process(1).isAlive(), cell.log(1));
-        }
+            return cell.log(1).contains(" answers at ");
+        });
     }
 
     String url() {
@@ -80,9 +85,9 @@ final class SecuredCell implements AutoCloseable {
                 "--cert",
                 old.toString(),
                 url() + "/v1/whoami");
-        for (Backoff backoff = new Backoff(); Programs.run(probe).status() == 0; ) {
-            backoff.pause();
-        }
+        until(
+                "the replica refuses the old certificate",
+                () -> Programs.run(probe).status() != 0);
     }
 
     Map<String, String> withCertificate() {
@@ -117,10 +122,5 @@ final class SecuredCell implements AutoCloseable {
 
     private static String encoded(JsonObject json) {
         return BASE_64.encodeToString(json.encode().getBytes(UTF_8));
-    }
-
-    @Override
-    public void close() {
-        cell.killAll();
     }
 }

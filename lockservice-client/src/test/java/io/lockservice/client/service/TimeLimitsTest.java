@@ -1,0 +1,210 @@
+package io.lockservice.client.service;
+
+import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.CellException;
+import io.lockservice.CellTransaction;
+import io.lockservice.Hold;
+import io.lockservice.LockLostException;
+import io.lockservice.LockService;
+import io.lockservice.UnavailableException;
+import io.lockservice.UnknownOutcomeException;
+import io.lockservice.VersionMismatchException;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.service.ServiceFixture.Background;
+import io.lockservice.client.threadlock.ThreadLock;
+import io.lockservice.client.threadlock.ThreadLocks;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ThreadedProgram;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the end of a lease or a timeout does to holds, calls and closes. Uses virtual time. */
+class TimeLimitsTest {
+    private static final String NAME = "/ls/local/app/job";
+    private static final long LEASE_MS = 60_000;
+    private static final long TIMEOUT_MS = 10_000;
+    private static final SessionOptions SESSION = SessionOptions.named("own").withLeaseMs(LEASE_MS);
+
+    @AutoClose
+    private final ThreadedProgram program = new ThreadedProgram();
+
+    private final LockService own = LockServices.over(program.client, SESSION);
+    private final BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
+    private final Semaphore mayEnd = new Semaphore(0);
+
+    @AfterEach
+    void endWork() {
+        mayEnd.release();
+    }
+
+    private CompletableFuture<Void> leadWithWorkThatHangs() {
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(NAME, hold -> {
+            terms.add(hold);
+            mayEnd.acquireUninterruptibly();
+        });
+        program.passUntil("the program leads", 5, () -> !terms.isEmpty());
+        return candidacy;
+    }
+
+    /** Closes on a thread that holds no lock. Returns when the close has told the work to stop. */
+    private static FutureTask<Boolean> beginToClose(AutoCloseable what, Callable<Boolean> isTold) {
+        Background<Boolean> closing = ServiceFixture.closing(what);
+        until("the work is told", isTold);
+        return closing.result;
+    }
+
+    private void assertLeftToTheLease(FutureTask<Boolean> closing) {
+        program.pass(TIMEOUT_MS + 1_000);
+        result(closing);
+        assertTrue(program.client.sessions().isEmpty(), "nothing renews the lease");
+        assertTrue(program.isLocked(NAME));
+        program.pass(LEASE_MS * 5 / 4);
+        assertFalse(program.isLocked(NAME));
+    }
+
+    private void assertTimesOut(Class<? extends CellException> type, Executable call) {
+        assertNotNull(program.finish(program.begin(() -> assertThrows(type, call)), 1_000));
+    }
+
+    private Hold lostInSilence() {
+        Hold hold = program.get(() -> own.lock(NAME));
+        CompletableFuture<Boolean> told = new CompletableFuture<>();
+        hold.onLost(() -> told.complete(true));
+        program.network(ReplicaMode.SILENT);
+        program.pass(hold.remaining().toMillis() + 2);
+        assertTrue(result(told));
+        return hold;
+    }
+
+    @Test
+    void aHolderHearsOfItsLossBeforeTheNextOneStarts() {
+        Hold hold = lostInSilence();
+        assertFalse(hold.isHeld());
+        assertTrue(program.isLocked(NAME));
+        program.pass(LEASE_MS);
+        assertFalse(program.isLocked(NAME));
+    }
+
+    @Test
+    void aLostLockStaysLostAndIsReleasedAlthoughItsSessionSurvives() {
+        Hold hold = lostInSilence();
+        Session session = program.client.sessions().get(0);
+        program.restartCell();
+        program.network(ReplicaMode.UP);
+        program.pass(LEASE_MS / 2);
+        assertTrue(session.isSafe());
+        assertFalse(program.isLocked(NAME));
+        assertFalse(hold.isHeld());
+        assertThrows(LockLostException.class, hold::close);
+    }
+
+    @Test
+    void workThatHangsKeepsOthersOutOnlyForALease() {
+        leadWithWorkThatHangs().cancel(true);
+        program.pass(LEASE_MS);
+        assertTrue(program.get(() -> own.tryLock(NAME, Duration.ZERO)).token()
+                > terms.remove().token());
+    }
+
+    @Test
+    void anOutageDoesNotPassForAnotherHolder() {
+        program.run(program.get(() -> own.lock(NAME))::close);
+        program.network(ReplicaMode.SILENT);
+        assertTimesOut(UnavailableException.class, () -> own.tryLock(NAME, Duration.ofMillis(100)));
+    }
+
+    @Test
+    void aCandidateWaitsForACellThatItHasNeverReached() {
+        program.network(ReplicaMode.SILENT);
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(NAME, terms::add);
+        assertTimesOut(UnavailableException.class, () -> own.lock(NAME + "-2"));
+        program.network(ReplicaMode.UP);
+        program.passUntil("the candidacy ends", 1_000, candidacy::isDone);
+        candidacy.join();
+        assertEquals(1, terms.size());
+    }
+
+    @Test
+    void registeringAndFollowingFailDuringAnOutage() {
+        program.network(ReplicaMode.SILENT);
+        assertTimesOut(UnavailableException.class, () -> own.register("web", ServicesTest.BLUE));
+        assertTimesOut(UnavailableException.class, () -> own.follow("web", all -> {}));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SILENT", "DEAF"})
+    void aTransactionWithAnUnknownOutcomeRunsOnce(ReplicaMode fault) {
+        String version = program.get(() -> own.write(NAME, "old"));
+        CellTransaction swap = own.transaction().ifVersion(NAME, version).write(NAME, "new");
+        program.network(fault);
+        assertTimesOut(UnknownOutcomeException.class, swap::commit);
+        program.network(ReplicaMode.UP);
+        assertEquals(program.get(swap::commit).values().stream().findAny(), program.get(() -> own.read(NAME)));
+        program.run(() -> assertThrows(VersionMismatchException.class, swap::commit));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHolderKeepsItsLockBeyondALeaseUntilItHasStopped(boolean closesClient) {
+        LockService service = LockServices.over(program.client, SESSION.withLeaseMs(2_000));
+        Hold hold = program.get(() -> service.lock(NAME));
+        FutureTask<Boolean> closing = beginToClose(closesClient ? program.client : service, () -> !hold.isHeld());
+        program.pass(5_000);
+        assertTrue(program.isLocked(NAME));
+        assertFalse(closing.isDone());
+        assertThrows(LockLostException.class, hold::close);
+        program.finish(closing, 5);
+        assertFalse(program.isLocked(NAME));
+    }
+
+    @Test
+    void workThatDoesNotEndLeavesItsLockToTheLease() {
+        Hold hold = program.get(() -> own.lock(NAME));
+        assertLeftToTheLease(beginToClose(own, () -> !hold.isHeld()));
+    }
+
+    @Test
+    void aLeaderThatDoesNotEndLeavesItsLockToTheLease() {
+        assertFalse(leadWithWorkThatHangs().isDone());
+        assertLeftToTheLease(beginToClose(program.client, () -> !terms.element().isHeld()));
+    }
+
+    @Test
+    void aThreadThatDoesNotUnlockLeavesItsLockToTheLease() {
+        ThreadLocks locks = ThreadLocks.with(program.client, SESSION);
+        Semaphore told = new Semaphore(0);
+        ThreadLock.Held held = program.get(locks.lock(NAME)::hold);
+        program.run(() -> held.lock().onLost(told::release));
+        assertLeftToTheLease(beginToClose(locks, told::tryAcquire));
+    }
+
+    @Test
+    void aHoldWithoutAThreadDelaysTheCloseLittleAndIsNotGivenAway() {
+        program.finish(own.async().requestLock(NAME), 5);
+        Future<Void> closed = program.client.shutdown();
+        program.pass(TIMEOUT_MS - 1_000);
+        assertTrue(closed.succeeded());
+        assertTrue(program.isLocked(NAME));
+    }
+}
