@@ -11,7 +11,7 @@ public final class SimulationFailure extends RuntimeException {
     SimulationFailure(String test, long seed, String invariant, Throwable cause) {
         super(
                 "seed " + seed + " violates " + invariant + ": " + cause.getMessage()
-                        + "\nSee it happen: mvn -B -ntp -q -pl lockservice-core test -Dtest=" + test + " -Dsim.seed="
+                        + "\nSee it happen: .ci/test " + test + " -Dsim.seed="
                         + seed,
                 cause);
         this.seed = seed;

@@ -75,7 +75,7 @@ class SimulationTest {
         }));
         if (IS_LONG) {
             assertAll(
-                    "mvn -B -ntp -q -pl lockservice-core test -Dtest=SimulationTest -Dsim.firstSeed=" + FIRST_SEED
+                    ".ci/test SimulationTest -Dsim.firstSeed=" + FIRST_SEED
                             + " -Dsim.seeds=" + SEEDS + " -Plong-tests",
                     () -> everyRarePathWasTaken(marks),
                     () -> everythingWasDrawn(marks));

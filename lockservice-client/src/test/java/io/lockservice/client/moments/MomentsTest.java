@@ -65,8 +65,7 @@ class MomentsTest {
         if (fault != null) {
             throw new AssertionError(
                     "seed " + seed + ": " + fault.getMessage()
-                            + "\nRepeat it with:\nmvn -B -ntp -q -pl lockservice-client -am test"
-                            + " -Dtest='MomentsTest#oneSeedWithAllThatHappens' -Dsurefire.failIfNoSpecifiedTests=false -Dmoments.seed="
+                            + "\nRepeat it with:\n.ci/test 'MomentsTest#oneSeedWithAllThatHappens' -Dmoments.seed="
                             + seed + " > trace.txt",
                     fault);
         }

@@ -62,7 +62,7 @@ class MutantsTest {
                 List.of(),
                 unnoticed,
                 "mutants that live through " + SEEDS
-                        + " seeds; repeat one with: mvn -B -ntp -q -pl lockservice-core test -Dtest=MutantsTest -Dsim.mutant='NAME'");
+                        + " seeds; repeat one with: .ci/test MutantsTest -Dsim.mutant='NAME'");
     }
 
     @Test

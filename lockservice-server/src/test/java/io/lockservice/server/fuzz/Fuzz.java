@@ -31,8 +31,7 @@ public final class Fuzz {
     /** The first run of a piece of code also loads classes, so only the best run counts. */
     private static final int RUNS = 4;
 
-    private static final String REPEAT = "repeat it: mvn -B -ntp -q -pl lockservice-server -am test -Dtest='%s'"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dfuzz.inputs=1 -Dfuzz.seed=%s";
+    private static final String REPEAT = "repeat it: .ci/test '%s' -Dfuzz.inputs=1 -Dfuzz.seed=%s";
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
