@@ -633,7 +633,7 @@
             </environmentVariables>
             <!-- A test that hangs fails with a dump of all threads, also if it ignores interrupts. -->
             <systemPropertyVariables>
-              <!-- Replicas in the JVM of a test use a socket loop on every machine. CellProcesses does the same for the others. -->
+              <!-- Replicas in the JVM of a test use a socket loop on every machine. Programs.java does the same for the others. -->
               <io.lockservice.socketLoops>1</io.lockservice.socketLoops>
               <tests.long>${tests.long}</tests.long>
               <tests.quiet>${tests.quiet}</tests.quiet>

@@ -66,7 +66,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: logs-${{ github.job }}-${{ join(matrix.*) }}
+          name: logs-${{ github.job }}-${{ strategy.job-index }}
           path: '**/target/*-reports'
           if-no-files-found: ignore
           overwrite: true

@@ -64,7 +64,7 @@ class QuickStartIT {
         environment.keySet().removeIf(name -> name.startsWith("LOCKSERVICE_"));
         environment.merge("PATH", Path.of(System.getProperty("java.home"), "bin") + ":", (old, java) -> java + old);
         // Ten JVMs start, and none runs for long.
-        environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dio.lockservice.socketLoops=2");
         shell = Programs.withoutUsersJvmOptions(bash).start();
         output = shell.inputReader(StandardCharsets.UTF_8);
         // This ends the output, so the test fails with everything that was said. A timeout of JUnit cannot end the

@@ -111,7 +111,7 @@ class ServerJarIT {
         certs.add(List.of(Subject.replica(1, List.of(HOST)), Subject.replica(2, List.of(HOST)), Subject.client("ann")));
         PemTrustOptions trust =
                 new PemTrustOptions().addCertPath(certs.authority().toString());
-        CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC");
+        CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC", CellProcesses.WITHOUT_SOCKET_LOOPS);
         try {
             cell.useJar(JAR);
             cell.members(REPLICAS.size());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class EventsTest {
     @Test
     void everyFollowerSeesTheSameWithoutAGapWhateverReplicaItAsks(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory)) {
+        try (CellProcesses cell = new CellProcesses(directory, CellProcesses.WITHOUT_SOCKET_LOOPS)) {
             cell.configure("checkpoint: {slots: 100}");
             cell.startAll();
             cell.awaitLeader(0);

@@ -24,7 +24,7 @@ final class MembershipTest {
     @Test
     void fromThreeToFiveAndBackWhileServing(
             @TempDir(cleanup = org.junit.jupiter.api.io.CleanupMode.ON_SUCCESS) Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory)) {
+        try (CellProcesses cell = new CellProcesses(directory, CellProcesses.WITHOUT_SOCKET_LOOPS)) {
             cell.startAll();
             cell.awaitLeader(0);
             cell.awaitAllCaughtUp();
