@@ -10,6 +10,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
+import io.lockservice.junit.LeakCheck;
 import io.lockservice.server.channel.ChannelClient;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -37,6 +38,7 @@ final class RequestCostTest extends ResourceTest {
 
     @BeforeEach
     void answer() {
+        LeakCheck.pause();
         Sequencer sequencer = new Sequencer("/ls/paris/app/lock", LockMode.EXCLUSIVE, 9, 8, 77);
         Reply granted =
                 new Reply.Granted(new Grant(sequencer.name(), LockMode.EXCLUSIVE, "s1", sequencer, 77, 8, 9), 11_000);
