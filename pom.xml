@@ -721,9 +721,6 @@
     <profile>
       <!-- The linters triple the time of compiling, and need a JDK that they know. So a build runs them only on request, as .ci/run does. -->
       <id>lint</id>
-      <properties>
-        <javadoc.phase>package</javadoc.phase>
-      </properties>
       <build>
         <plugins>
           <plugin>

@@ -130,7 +130,7 @@ class SimulationTest {
                 first.toString().toCharArray(), second.toString().toCharArray());
         assertTrue(
                 same < 0,
-                () -> "-Dtest=SimulationTest -Dsim.firstSeed=" + FIRST_SEED + " had two lives: " + around(first, same)
+                () -> ".ci/test SimulationTest -Dsim.firstSeed=" + FIRST_SEED + " had two lives: " + around(first, same)
                         + " and " + around(second, same));
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Takes the manual's pictures of the console, from a cell of three replicas under load. The name does not end in "Test", so this
- * class runs only with {@code -Dtest=ConsolePictures}.
+ * class runs only with {@code .ci/test ConsolePictures}.
  */
 class ConsolePictures {
     private static final Path IMAGES = Path.of("../docs/images");

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class HealthChecksTest {
     private static final String NO_NETWORK = "no running replica has the address in checks.allowedNetworks";
 
+    @SuppressWarnings("NullAway.Init")
     private static LocalCell shared;
 
     private final Path directory;

@@ -77,7 +77,7 @@ final class RandomStatusesTest {
                 }
                 round(faults.remove(0));
             }
-        } catch (AssertionError failed) {
+        } catch (RuntimeException | AssertionError failed) {
             throw new AssertionError("with -Dstatuses.seed=" + SEED, failed);
         } finally {
             backends.values().forEach(Backend::close);

@@ -82,8 +82,8 @@ class ReleasedChartTest {
         List<String> ignored = new ArrayList<>();
         for (Map.Entry<String, JsonNode> value : schemas(chart).entrySet()) {
             String name = value.getKey();
-            // Helm itself passes `global` to each subchart.
-            if (value.getValue().has("properties") || name.contains("[]") || name.equals("global")) {
+            // Helm itself passes `global` to each subchart, and only a parent chart reads `enabled`.
+            if (value.getValue().has("properties") || name.contains("[]") || name.matches("global|enabled")) {
                 continue;
             }
             // The chart refuses a secret together with an issuer.

@@ -71,7 +71,7 @@ final class RandomDerivedStateTest {
 
     @Test
     void allThatIsDerivedEqualsTheStateAfterEachFault() {
-        System.out.println("repeat with -Dtest=RandomDerivedStateTest -Dderived.seed=" + SEED);
+        System.out.println("repeat with .ci/test RandomDerivedStateTest -Dderived.seed=" + SEED);
         driverLog.setFilter(line -> {
             transfers.addAndGet(line.getMessage().startsWith("fetched a checkpoint") ? 1 : 0);
             return true;
