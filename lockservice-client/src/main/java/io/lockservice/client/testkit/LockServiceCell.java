@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ public final class LockServiceCell implements AutoCloseable {
 
     private final InProcessReplicas replicas;
     private final CellClients clients;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Whether the test has stopped, killed or paused a replica, or moved the leadership, since the {@link CellCheck}s last ran. */
     private boolean hadFaultSinceCheck;
@@ -433,9 +435,12 @@ public final class LockServiceCell implements AutoCloseable {
         replicas.deleteDataAtExit();
     }
 
-    /** Closes the clients and then the cell. Waits for the clients only if a majority of the replicas is running. */
+    /** Closes the clients and then the cell. Waits for the clients only if a majority of the replicas is running. A second call does nothing. */
     @Override
     public void close() {
+        if (isClosed.getAndSet(true)) {
+            return;
+        }
         try {
             runCellChecksAfterFault();
         } finally {

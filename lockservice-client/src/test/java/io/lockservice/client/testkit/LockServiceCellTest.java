@@ -28,12 +28,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What goes wrong with replicas. */
 @Timeout(120)
 @LockServiceTest(leaderLeaseMs = 500)
+@Tag("long")
 class LockServiceCellTest {
     private static final String LOCK = "/ls/local/lock";
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -55,6 +57,14 @@ class LockServiceCellTest {
         return new JsonObject(LockServiceCell.await(client.execute(Operation.get("/v1/cell")))
                         .body())
                 .getInteger("leader");
+    }
+
+    @Test
+    void aCellCanBeClosedTwice() {
+        LockServiceCell own = LockServiceCell.builder().replicas(1).start();
+        own.close();
+        own.close();
+        assertEquals(0, own.running().size());
     }
 
     @Test
