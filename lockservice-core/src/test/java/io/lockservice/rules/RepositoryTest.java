@@ -45,6 +45,15 @@ final class RepositoryTest {
                 "tests with a condition of JUnit; use @Needs");
     }
 
+    /** Maven silently ignores a class with another name. A contract is a superclass, and {@code ConsolePictures} runs only on request. */
+    @Test
+    void everyTestClassHasANameThatMavenFinds() {
+        assertNoneHas(
+                tests().filter(file -> !file.toString().matches(".*(Test|IT|Contract|ConsolePictures)\\.java")),
+                "^    @(Parameterized)?Test$",
+                "test classes whose names end with neither Test nor IT");
+    }
+
     @Test
     void noTestTakesASeedThatCannotBeRepeated() {
         assertNoneHas(
