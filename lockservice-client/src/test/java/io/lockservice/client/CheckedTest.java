@@ -28,10 +28,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Arguments that can never work are refused at once, and all others are accepted. */
+@Tag("long")
 class CheckedTest {
     private static final String LONG_NAME = "/ls/local/" + "production/".repeat(20) + "leader";
     private static final String LONG_TEXT = "x".repeat(257);

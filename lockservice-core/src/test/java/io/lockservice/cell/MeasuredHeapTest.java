@@ -57,12 +57,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fills a state with each kind of thing that clients can make it keep, and compares its count with the heap that it uses. */
+@Tag("long")
 final class MeasuredHeapTest {
     /** Each character takes two bytes of heap. */
     private static final String WIDE = "\u0416";

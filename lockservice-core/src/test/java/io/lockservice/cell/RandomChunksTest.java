@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random commands, done in chunks of one node. See {@link Seeds}. */
+@Tag("long")
 final class RandomChunksTest {
     private static final int COMMANDS = 600;
 

@@ -51,6 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The state stays consistent after any commands in any order, and every replica gets the same state.
  * See {@link Seeds}.
  */
+@Tag("long")
 class RandomCommandsTest {
     private static final int COMMANDS = 1_500;
 
@@ -307,7 +308,6 @@ class RandomCommandsTest {
     }
 
     @Test
-    @Tag("long")
     void theCommandsReachEveryKindOfOutcome() {
         Set<Class<?>> replies = new HashSet<>();
         Set<ProblemCode> codes = EnumSet.noneOf(ProblemCode.class);

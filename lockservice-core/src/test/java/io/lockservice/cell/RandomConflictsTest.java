@@ -21,11 +21,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which calls wait for unfinished work: all that could notice it, and none that are unrelated. */
+@Tag("long")
 final class RandomConflictsTest {
     private static final int COMMANDS = 600;
     private static final int READS = 30;

@@ -31,9 +31,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the {@link Footprint} of random requests with what their commands really do. */
+@Tag("long")
 final class RandomFootprintTest {
     private static final int COMMANDS = 1_500;
 

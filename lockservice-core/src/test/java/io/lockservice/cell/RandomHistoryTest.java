@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * {@link WrittenPast}
  * judges that. See {@link Seeds}.
  */
+@Tag("long")
 final class RandomHistoryTest {
     private static final int LIVES = 4;
     private static final int STEPS = 80;

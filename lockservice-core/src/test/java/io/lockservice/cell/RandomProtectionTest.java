@@ -26,9 +26,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nobody who could not read a content or an event before a deletion, a rollback or a loss of versions can read it afterwards. See {@link Seeds}. */
+@Tag("long")
 final class RandomProtectionTest {
     private static final int LIVES = 10;
     private static final int STEPS = 80;

@@ -30,10 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever team b sends, it neither changes nor learns what is team a's, while a uses it in every way but opening it. */
+@Tag("long")
 final class RandomTeamsTest {
     private static final List<String> OF_A = List.of("a", "a/d", "a/d/f", "a/l", "services/a-web", "services/a-web/1");
     private static final List<String> OTHERS =

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A log must always give the same state. If one of these tests fails, you have changed what a command of a released
  * version does. Add a {@link Feature} for the change, and keep the behaviour of old commands.
  */
+@Tag("long")
 final class RecordedLogTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 6, 7, 8, 9})

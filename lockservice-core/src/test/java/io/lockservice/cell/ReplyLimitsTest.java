@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** However much the state has, one reply stays small. */
+@Tag("long")
 final class ReplyLimitsTest {
     private static final String DEEP = ("d".repeat(240) + "/").repeat(4);
 

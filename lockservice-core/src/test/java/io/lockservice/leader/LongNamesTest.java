@@ -29,9 +29,11 @@ import io.lockservice.wire.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The names and contents below {@link Name#ZNODES}, which can be larger than all others. */
+@Tag("long")
 final class LongNamesTest {
     private static final Name ROOT = Name.root(LeadingAlone.CELL);
     private static final Name TOP = ROOT.child(Name.ZNODES);

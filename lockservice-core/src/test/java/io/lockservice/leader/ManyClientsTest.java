@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No step of a leader grows with the number of its clients. */
+@Tag("long")
 final class ManyClientsTest {
     private static final Name TOP = Name.root(LeadingAlone.CELL).child("top");
     private static final Name FILE = TOP.child("file");

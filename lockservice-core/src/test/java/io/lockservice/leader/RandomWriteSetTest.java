@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader invalidates every cache entry that a command changes, with all of its chunks. */
+@Tag("long")
 final class RandomWriteSetTest {
     private static final int COMMANDS = 1_500;
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * No step of a leader grows with the state. One session caches, so the leader also has to find out whose copies a command changes.
  */
+@Tag("long")
 final class ShortStepsTest {
     private static final Name TOP = Name.root(LeadingAlone.CELL).child("top");
     private static final String SESSION = "s";

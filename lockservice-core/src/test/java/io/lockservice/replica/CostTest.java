@@ -21,12 +21,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What an operation costs a cell of three replicas: messages, journal records to sync, and memory. These counts do not depend on
  * the machine. The limits leave some room above today's counts, so a failure means that every operation has become more expensive.
  */
+@Tag("long")
 class CostTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int OPERATIONS = 2_000;

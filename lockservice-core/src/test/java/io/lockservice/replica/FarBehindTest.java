@@ -17,9 +17,11 @@ import io.lockservice.replica.scripted.ScriptedReplica;
 import io.lockservice.transfer.TransferMessage;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica that has missed commands fetches a fresh checkpoint if that costs less than the commands. */
+@Tag("long")
 class FarBehindTest {
     private static final int MANY = 400;
 

@@ -14,10 +14,12 @@ import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** While a write waits for a dead client, more other writes may be executed than the cell remembers. */
+@Tag("long")
 final class LongWaitTest {
     private static final long LINEARIZABLE = Input.Called.LINEARIZABLE;
 

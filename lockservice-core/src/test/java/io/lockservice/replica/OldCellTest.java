@@ -16,10 +16,12 @@ import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
 import io.lockservice.settings.Setting;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cell passes the uptimes and counts at which a number of 32 bits, or a double, would go wrong. */
+@Tag("long")
 final class OldCellTest {
     private static final Name LOCK = Name.parse("/ls/local/lock", ScriptedCell.NAME);
     private static final long LEASE_MS = 12_000;

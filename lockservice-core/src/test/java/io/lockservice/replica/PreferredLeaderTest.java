@@ -13,11 +13,13 @@ import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.cluster.Trace;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The replica with the highest priority leads, if it is fit and stays so. */
+@Tag("long")
 final class PreferredLeaderTest {
     private static final long STEADY_MS = 30_000;
 

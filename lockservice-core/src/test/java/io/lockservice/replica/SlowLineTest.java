@@ -31,11 +31,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** With default settings, each byte crosses a slow line about once, and the replica behind it keeps its leader. */
+@Tag("long")
 final class SlowLineTest {
     private static final int FAR = 3;
     private static final int TOTAL_BYTES = 3_000_000;

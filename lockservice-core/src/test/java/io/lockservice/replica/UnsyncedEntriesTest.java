@@ -10,6 +10,7 @@ import io.lockservice.api.Request;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The disk of a replica stalls, so that its journal still has an older value of slots whose chosen value it knows.
  * Peers that ask it for the log must not get the older value.
  */
+@Tag("long")
 class UnsyncedEntriesTest {
     private static final int SMALLEST_WINDOW = 1 << 20;
 

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.sim.cluster.Trace;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A replica whose state differs from that of the others stops, and no other replica does. {@code -Dsim.divergences=N}
  * sets the number of runs. {@code -Dsim.seed=S} runs one seed and prints everything that happens.
  */
+@Tag("long")
 class DivergenceTest {
     private static final long SEEDS = Long.getLong("sim.divergences", 200);
 

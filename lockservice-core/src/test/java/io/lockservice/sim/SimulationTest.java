@@ -75,8 +75,7 @@ class SimulationTest {
         }));
         if (IS_LONG) {
             assertAll(
-                    ".ci/test SimulationTest -Dsim.firstSeed=" + FIRST_SEED
-                            + " -Dsim.seeds=" + SEEDS + " -Plong-tests",
+                    ".ci/test SimulationTest -Dsim.firstSeed=" + FIRST_SEED + " -Dsim.seeds=" + SEEDS + " -Plong-tests",
                     () -> everyRarePathWasTaken(marks),
                     () -> everythingWasDrawn(marks));
         }

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which lines the changes of a real cell leave in the audit log. */
+@Tag("long")
 final class AuditedCellTest {
     private static final String HERE = "{\"address\":\"10.0.0.1\",\"port\":8080}";
 

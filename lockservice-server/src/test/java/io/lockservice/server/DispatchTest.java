@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaParameter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * {@link Check#noCaseFor}.
  */
 @AnalyzeClasses(packages = "io.lockservice", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("long")
 final class DispatchTest {
     @ArchTest
     static void everyDispatchHasACaseForEveryType(JavaClasses classes) {

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several replicas in one process. */
 @Timeout(60)
+@Tag("long")
 final class EmbeddedCellTest {
     private static final String HOST = "127.0.0.1";
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A connection ends with the certificate that it was opened with, so that its client connects again with a new one. */
 @Timeout(120)
+@Tag("long")
 class EndedCertificateTest {
     /** Less than the time after which a replica closes any idle connection. */
     private static final int READ_TIMEOUT_MS = 40_000;

@@ -28,12 +28,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where a replica listens, and who may use it there. */
 @Timeout(60)
+@Tag("long")
 class ExposureTest {
     /** No machine has this address (RFC 5737). So a replica that tries to listen there does not start. */
     private static final String ELSEWHERE = "192.0.2.1";

@@ -26,10 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cell checks real servers on loopback. */
+@Tag("long")
 final class HealthChecksTest {
     private static final String NO_NETWORK = "no running replica has the address in checks.allowedNetworks";
 

@@ -13,10 +13,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The history is part of the state, so it goes wherever that goes. */
+@Tag("long")
 final class HistoryOnDiskTest {
     private static final String FILE = "/ls/test/config/app";
 

@@ -7,10 +7,12 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The end of a large session is answered before its pieces are done. */
+@Tag("long")
 final class LargeServiceTest {
     private static final int TRANSACTIONS = 24;
     private static final int FILES_IN_EACH = 125;

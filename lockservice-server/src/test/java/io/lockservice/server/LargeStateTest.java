@@ -8,10 +8,12 @@ import io.lockservice.local.LocalCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that the cell does in pieces look like others to a client. */
+@Tag("long")
 final class LargeStateTest {
     private static final int TRANSACTIONS = 100;
     private static final int LOCKS_IN_EACH = 120;

@@ -17,10 +17,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An older version must refuse the files of a newer one, not treat them as damaged. */
+@Tag("long")
 final class NewerFormatTest {
     private static final String SEGMENT = "journal/segment-0000000000000001.journal";
     private static final int BATCH = 4096;

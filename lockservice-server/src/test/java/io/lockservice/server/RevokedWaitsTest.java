@@ -21,12 +21,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that wait end with their proof or right, although nothing else happens. */
 @Timeout(60)
+@Tag("long")
 final class RevokedWaitsTest {
     private static final String LOCK = "/v1/locks/ls/local/job";
     private static final String WAIT = "{\"waitMs\":40000}";

@@ -10,6 +10,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 
 /** Decides which package of the server may use which. */
 @AnalyzeClasses(packages = "io.lockservice.server", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("long")
 final class ServerArchitectureTest {
     private static final String SERVER = "io.lockservice.server.";
     private static final String MAP_DB = "org.mapdb..";

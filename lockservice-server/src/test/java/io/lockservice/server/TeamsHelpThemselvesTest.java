@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Team a has the principals web and deploy, and owns the services that begin with a-. Everybody may read those. */
+@Tag("long")
 final class TeamsHelpThemselvesTest {
     private static final String INSTANCE = "{\"address\":\"127.0.0.1\",\"port\":1";
 

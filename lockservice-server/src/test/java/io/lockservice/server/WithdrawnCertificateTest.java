@@ -18,12 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator withdraws the certificate of a client from a cell that runs. */
 @Timeout(120)
+@Tag("long")
 class WithdrawnCertificateTest {
     private final TestAuthority authority = new TestAuthority("authority");
 

@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a replica leaves in its data directory is described and private. */
 @Needs(POSIX_MODES)
+@Tag("long")
 final class WrittenFilesTest {
     @TempDir
     private Path directory;

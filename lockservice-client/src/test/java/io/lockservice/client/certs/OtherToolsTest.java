@@ -39,6 +39,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Authorities, certificates and keys that other tools have made, and that an editor on Windows has saved. */
 @Timeout(120)
+@Tag("long")
 class OtherToolsTest {
     private static final byte[] KEY_IDENTIFIER = {1, 2, 3, 4, 5};
     private static final Duration DAY = Duration.ofDays(1);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code lockctl backup} against a replica that is slow, fails, or is of an earlier release. */
+@Tag("long")
 class BackupCommandTest {
     private static final String REPORTED = "application/vnd.lockservice.reported-backup";
     private static final String PLAIN = "application/octet-stream";

@@ -19,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code lockctl certs}, and how all commands use what it creates. */
 @Timeout(60)
+@Tag("long")
 class CertsCommandTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Needs(SHELL)
+@Tag("long")
 class EditCommandTest extends CommandTest {
     private static final String NAME = "/ls/local/app/K\u00e4se it's.yaml";
 

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code history}, {@code cat --revision}, {@code diff} and {@code rollback}. In command lines and outputs, ~ is the test's directory. */
 @LockServiceTest(replicas = 1)
 @Timeout(120)
+@Tag("long")
 class HistoryCommandsTest {
     private static final Pattern WORD = Pattern.compile("(?<=')[^' ][^']*(?=')|[^' ]+");
 

@@ -23,10 +23,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code lock} and {@code elect} in this process. {@link LockctlJarIT} has what needs a process of its own. */
 @Needs(SHELL)
+@Tag("long")
 class LockCommandsTest extends CommandTest {
     private static final String NAME = "/ls/local/job";
 

@@ -23,8 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class RenderCommandTest extends CommandTest {
     private static final String IDS = "{{#service web}}{{id}} {{/service web}}";
     private static final String LIMIT = "/ls/local/app/limit";

@@ -17,10 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that stream or wait, against replicas that stop accepting the old token after their first answers. */
+@Tag("long")
 class RenewedTokenTest {
     private static final String REASON = "the token has expired";
     private static final String PROBLEM = "{\"code\":\"unauthenticated\",\"detail\":\"" + REASON + "\"}";

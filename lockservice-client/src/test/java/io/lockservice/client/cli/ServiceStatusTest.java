@@ -37,9 +37,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands for instances that are not up. */
+@Tag("long")
 class ServiceStatusTest extends CommandTest {
     private Registration register(String id, Health health) {
         Registration registration =

@@ -38,11 +38,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code export}, {@code import} and {@code ls -R}. */
+@Tag("long")
 class TreeCommandsTest extends CommandTest {
     private static final String APP = "/ls/local/app";
 

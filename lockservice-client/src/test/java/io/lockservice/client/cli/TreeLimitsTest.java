@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies in a cell with ACLs, quotas and limits of its own. */
 @Timeout(120)
+@Tag("long")
 class TreeLimitsTest {
     private static final String APP = "/ls/local/app";
 

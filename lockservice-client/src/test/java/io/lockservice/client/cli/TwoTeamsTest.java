@@ -24,12 +24,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two teams, set up with the commands of the manual. {@code two-teams.txt} says what each caller may then do. */
 @Timeout(300)
+@Tag("long")
 class TwoTeamsTest {
     private static final String CONTENT = "content-of-a";
     private static final String NOTE = "note-of-a";

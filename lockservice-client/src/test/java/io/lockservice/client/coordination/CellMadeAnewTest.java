@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cell that lost all its data restarts its revisions. Clients that watch it must continue. */
 @Timeout(120)
+@Tag("long")
 class CellMadeAnewTest {
     private static final String GROUP = "/ls/local/workers";
     private static final int REVISIONS = 50;

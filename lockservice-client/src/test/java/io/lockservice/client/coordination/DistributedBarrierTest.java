@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The gate, and the barrier that counts. */
+@Tag("long")
 class DistributedBarrierTest extends CellTest {
     private static final String NAME = "/ls/local/app/barrier";
 

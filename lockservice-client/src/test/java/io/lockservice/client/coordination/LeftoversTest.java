@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The nodes of a recipe go with its last user, whether that one finishes, gives up or dies. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class LeftoversTest {
     private static final PermitOptions PLAIN = PermitOptions.defaults();
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A loss is noticed before the cell can give the place to others. Also covers lost answers. Uses virtual time. */
+@Tag("long")
 class LossTest {
     private static final String NAME = "/ls/local/app/x";
     private static final long LEASE_MS = 12_000;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A request that does not wait gets a permit if one is spare, and none that a waiter is due. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class SemaphoreFairnessTest {
     private static final PermitOptions PLAIN = PermitOptions.defaults();
 

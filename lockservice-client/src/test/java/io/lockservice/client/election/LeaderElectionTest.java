@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two programs and one office. The cell and both programs share one clock; either program can be paused. */
+@Tag("long")
 class LeaderElectionTest {
     private static final String NAME = "/ls/local/leader";
     private static final long LEASE_MS = 12_000;

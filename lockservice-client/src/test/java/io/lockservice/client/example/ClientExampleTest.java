@@ -35,9 +35,11 @@ import io.lockservice.client.txn.TransactionResult;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The snippets of docs/using/java-full-client.md. */
+@Tag("long")
 class ClientExampleTest extends CellTest {
     private final Printed printed = new Printed();
 

@@ -22,12 +22,14 @@ import io.lockservice.process.RunningProgram;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The snippets of docs/using/java.md, and the programs of the README and the tour. */
 @Timeout(120)
 @LockServiceTest(replicas = 1, cellPerTest = true)
+@Tag("long")
 class LockServiceExampleTest {
     private final Printed printed = new Printed();
     private final String[] urls;

@@ -49,9 +49,11 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The snippets of the pages on locks, elections and coordination, and a latch against a real cell. */
+@Tag("long")
 class RecipesExampleTest extends CellTest {
     private final Printed printed = new Printed();
 

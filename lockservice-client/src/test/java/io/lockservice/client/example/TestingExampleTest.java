@@ -16,11 +16,13 @@ import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.testkit.ClientNetwork;
 import io.lockservice.client.testkit.LockServiceCell;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The snippets of docs/using/testing-full-client.md. */
 @Timeout(120)
+@Tag("long")
 class TestingExampleTest {
     @Test
     void aPausedHolderLosesItsLock() {

@@ -22,12 +22,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The accident, with a real cell, a real database and a client whose process stops: its only event loop is held up, as by a
  * garbage collection, until its lease is over and another has the lock.
  */
+@Tag("long")
 class PausedHolderTest extends CellTest {
     private static final String LOCK = "/ls/test/app/primary";
 

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** Real gRPC servers and channels, with a real cell. */
 @SuppressWarnings("NullAway.Init")
+@Tag("long")
 final class GrpcCellTest extends CellTest {
     private static final String NONE = "UNAVAILABLE: no instance of web is up";
 

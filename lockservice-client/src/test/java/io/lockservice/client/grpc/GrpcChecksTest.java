@@ -32,10 +32,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cell checks real gRPC servers. The messages are the bytes that {@code grpc/health/v1/health.proto} gives. */
+@Tag("long")
 final class GrpcChecksTest {
     private static final String LONG_NAME = "s".repeat(200);
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("x-token", Metadata.ASCII_STRING_MARSHALLER);

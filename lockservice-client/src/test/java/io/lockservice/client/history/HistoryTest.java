@@ -27,12 +27,14 @@ import io.lockservice.client.txn.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The history from Java, in the test kit's cell. */
 @LockServiceTest(replicas = 1)
 @Timeout(120)
+@Tag("long")
 class HistoryTest {
     private static final String TOP = "/ls/test/config/";
 

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class DistributedLockTest {
     private static final String NAME = "/ls/local/jobs/nightly";
     private static final LockOptions FOREVER = LockOptions.exclusive();

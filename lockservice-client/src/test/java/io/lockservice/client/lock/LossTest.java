@@ -19,11 +19,13 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No client may believe that it holds a lock which the cell has granted to someone else. */
+@Tag("long")
 class LossTest {
     private static final String NAME = "/ls/local/jobs/nightly";
     private static final LockOptions FOREVER = LockOptions.exclusive();

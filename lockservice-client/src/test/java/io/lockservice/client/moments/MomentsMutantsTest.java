@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Plants wrong rules into the client, and fails if the runs of {@link MomentsTest}, or the test of a lease, miss it. */
+@Tag("long")
 class MomentsMutantsTest {
     private static final int MAX_SEEDS = 30;
 

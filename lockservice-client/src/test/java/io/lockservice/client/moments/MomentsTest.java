@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Drives every recipe through every kind of bad moment. At all times the cell has what a program believes that it holds, and no
  * two believe in what only one may have. Afterwards the cell has nothing else, and no future is open.
  */
+@Tag("long")
 class MomentsTest {
     @Test
     void programsHoldWhatTheyBelieveAndNothingElse() {

@@ -24,9 +24,11 @@ import io.vertx.core.http.HttpMethod;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each line of what docs/reference/protocol.md asks of a client that keeps copies. */
+@Tag("long")
 class CacheTest {
     private static final String NAME = "/ls/local/x";
     private static final long LEASE_MS = 12_000;

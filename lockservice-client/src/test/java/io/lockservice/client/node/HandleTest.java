@@ -35,11 +35,13 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chubby's calls (Burrows, section 2.6) on virtual time. */
+@Tag("long")
 class HandleTest {
     private static final String NAME = "/ls/local/x";
     private static final OpenOptions ALL =

@@ -16,11 +16,13 @@ import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Registrations survive failures. Uses virtual time. */
+@Tag("long")
 class RegistrationTest {
     private static final Instance HERE = Instance.at("10.0.0.1", 80);
     private static final Instance THERE = Instance.at("10.0.0.2", 80).withWeight(3);

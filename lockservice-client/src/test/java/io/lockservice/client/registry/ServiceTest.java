@@ -25,9 +25,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Resolved services stay available during failures. Uses virtual time. */
+@Tag("long")
 class ServiceTest {
     private static final long POLL_MS = 20_000;
 

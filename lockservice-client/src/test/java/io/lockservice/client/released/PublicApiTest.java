@@ -26,11 +26,13 @@ import java.util.Optional;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Code that was written against a release must still compile and link. */
+@Tag("long")
 class PublicApiTest {
     private static List<JApiCmpArchive> current = List.of();
 

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /** Scripts that call the {@code lockctl} of a release still find its commands and options. */
+@Tag("long")
 class ReleasedOptionsTest {
     @ParameterizedTest
     @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")

@@ -10,12 +10,14 @@ import io.lockservice.process.Release;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A program of a release sees the same in today's cell, whether or not it upgrades its client. */
 @LockServiceTest
+@Tag("long")
 class ReleasedProgramTest extends CellTest {
     static Stream<Arguments> releasesAndTransports() {
         return ReleasedClasses.versions().stream()

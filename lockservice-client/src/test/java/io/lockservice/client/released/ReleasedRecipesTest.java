@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A program of a release runs with its own client and with the current one, and the two share semaphores and barriers. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class ReleasedRecipesTest {
     @ParameterizedTest(name = "version {0}")
     @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")

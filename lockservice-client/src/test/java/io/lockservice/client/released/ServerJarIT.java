@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The server's jar leaves out parts of its libraries. The other tests have them all, so these run the jar itself. */
 @Timeout(600)
+@Tag("quick")
 class ServerJarIT {
     private static final Path JAR = Path.of("..", "lockservice-server", "target", "lockservice-server.jar");
     private static final String HOST = "127.0.0.1";

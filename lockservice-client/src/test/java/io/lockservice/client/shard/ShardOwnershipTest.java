@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class ShardOwnershipTest extends ShardFixture {
     ShardOwnershipTest(LockServiceCell cell) {
         super(cell);

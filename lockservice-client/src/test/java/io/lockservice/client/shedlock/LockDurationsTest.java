@@ -12,9 +12,11 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long the cell keeps a lock of ShedLock. Uses virtual time, but ShedLock subtracts the real time that a call takes. */
+@Tag("long")
 class LockDurationsTest {
     private static final Duration DURATION = Duration.ofMinutes(10);
     private static final long TOLERANCE_MS = 30_000;

@@ -23,9 +23,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real Stork with a real cell. */
+@Tag("long")
 class StorkCellTest extends CellTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -31,11 +31,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real Stork with a cell on virtual time. */
 @Timeout(60)
+@Tag("long")
 class StorkTest {
     private final ClientFixture fixture = new ClientFixture();
     private final NameRegistry registry = NameRegistry.of(fixture.client(), "caller");

@@ -13,8 +13,10 @@ import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.vertx.core.Future;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class HangingListenerTest extends CellTest {
     private static final String NAME = "/ls/local/job";
     private static final long LEASE_MS = 60_000;

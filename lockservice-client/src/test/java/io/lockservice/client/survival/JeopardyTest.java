@@ -23,9 +23,11 @@ import io.vertx.core.Future;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client is cut off for longer than a lease, but the cell keeps the session. Locks must stay held. Uses virtual time. */
+@Tag("long")
 class JeopardyTest {
     private static final String NAME = "/ls/local/silent";
 

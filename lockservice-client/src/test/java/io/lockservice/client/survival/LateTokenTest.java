@@ -31,11 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cell refuses a program for a while, and its session lives on. */
+@Tag("long")
 final class LateTokenTest {
     private static final String NAME = "/ls/local/job";
     private static final Operation READ = Operation.get("/v1/cell");

@@ -23,6 +23,7 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A proxy refuses one request to a real cell. No client may hold a lock of someone else, or one that it released. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class RefusedOnTheWayTest {
     private static final String NAME = "/ls/local/app/refused";
     private static final long PATIENCE_SECONDS = 20;

@@ -25,9 +25,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plants faults that the checker of derived state must find. */
+@Tag("long")
 final class DerivedStateTest {
     private static final String WEB = "/ls/test/services/web";
 

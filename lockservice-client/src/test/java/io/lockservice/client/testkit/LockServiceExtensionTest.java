@@ -20,6 +20,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /** Each nested class is an example of a user's test class. Its tests check what an earlier test has left. */
 @Timeout(120)
+@Tag("long")
 class LockServiceExtensionTest {
     @Nested
     @LockServiceTest

@@ -21,10 +21,12 @@ import io.lockservice.client.testkit.LockServiceTest;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Spring's registry does not show; the rest is in its test. Locks are the subject, and taken and lost without try. */
 @SuppressWarnings("LockNotBeforeTry")
+@Tag("long")
 class ThreadLocksTest extends CellTest {
     private static final String NAME = "/ls/local/app/one";
     private static final String OTHER = "/ls/local/app/two";

@@ -33,12 +33,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On virtual time. {@code MomentsTest} has the faults of the network. */
+@Tag("long")
 class WatchTest {
     private static final String APP = Cell.ROOT + "/app";
     private static final String FILE = APP + "/file";

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs with the class path of an application: the kit and the self-contained client. */
 @Timeout(600)
 @WithTestCell
+@Tag("long")
 class KitIT {
     @Test
     void theTestsSeeNoLibraryOfTheCell() {

@@ -12,8 +12,10 @@ import io.lockservice.check.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class EventLogTest {
     private final EventLog log = new EventLog(new HeapLimit());
     private final List<Event> all = new ArrayList<>();

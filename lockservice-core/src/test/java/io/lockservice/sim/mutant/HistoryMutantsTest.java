@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockservice.cell.HistoryProperties;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The random tests of the history notice the faults of version 8, with the seeds of an ordinary build. */
+@Tag("long")
 final class HistoryMutantsTest {
     private static final int SEEDS = 10;
 

@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Invalid data must not stop the event loop or the delivery of later messages. */
 @Timeout(60)
+@Tag("long")
 class HostileFramesTest {
     private static final DeliveryOptions CODEC = new DeliveryOptions().setCodecName(EnvelopeCodec.NAME);
 

@@ -8,9 +8,11 @@ import io.lockservice.server.contract.Answer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every kind of change waits until the sessions with a copy have dropped it. */
+@Tag("long")
 final class CachingChangesTest extends CachingTest {
     private static final JsonObject EPHEMERAL = new JsonObject().put("create", new JsonObject().put("ephemeral", true));
 

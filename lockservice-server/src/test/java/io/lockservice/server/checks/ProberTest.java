@@ -35,12 +35,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Single attempts, against servers that the test plays itself. */
+@Tag("long")
 final class ProberTest {
     private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
     private static final ProbeResult NO_ANSWER = ProbeResult.unable("DNS gives no answer for the host");

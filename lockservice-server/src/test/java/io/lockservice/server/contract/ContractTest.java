@@ -18,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cell for all tests of a class. Each test uses its own names. */
+@Tag("quick")
 public abstract class ContractTest {
     /** Longer than any test takes. */
     protected static final long LONG_LEASE_MS = 600_000;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The server with real sockets, in front of a scripted replica. */
 @Timeout(60)
+@Tag("long")
 final class DnsServerTest {
     private static final String WEB = "web.service.paris.ls.";
     private static final int PATIENCE_MS = 20_000;

@@ -31,10 +31,12 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people and programs write: names, numbers, JSON, the configuration. */
+@Tag("long")
 class TextsFuzzTest {
     private static final int INPUTS = 5_000;
 

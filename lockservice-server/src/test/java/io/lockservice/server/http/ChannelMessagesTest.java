@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Valid messages on a channel, and the replies to invalid ones. */
 @Timeout(60)
+@Tag("long")
 final class ChannelMessagesTest extends ResourceTest {
     private static final String CELL = "{\"id\":1,\"method\":\"GET\",\"path\":\"/health/live\"}";
     private static final int MUTATIONS = 2_000;

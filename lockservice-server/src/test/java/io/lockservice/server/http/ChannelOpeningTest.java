@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Opening a channel, checking whether its client is alive, and closing it. */
 @Timeout(60)
+@Tag("long")
 final class ChannelOpeningTest extends ResourceTest {
     private static final int PING_AFTER_MS = 60;
     private static final int SILENT_MS = 150;

@@ -22,10 +22,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that take long. */
+@Tag("long")
 final class CheckpointDownloadTest extends ResourceTest {
     private static final String PATH = "/v1/cell/checkpoint";
     private static final String REPORTED = "Accept: application/vnd.lockservice.reported-backup";

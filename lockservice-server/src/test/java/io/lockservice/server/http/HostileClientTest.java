@@ -28,11 +28,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that send too much, too slowly, too many requests at once or invalid bytes, and clients that disconnect. */
+@Tag("long")
 final class HostileClientTest {
     /** Less than the server's own timeouts, which would free the same resources. */
     private static final Duration BEFORE_TIMEOUTS = Duration.ofSeconds(20);

@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * How much memory the event loop allocates for a request between the socket and the replica. This does not depend on the machine.
  * The limits leave some room above today's values, so a failure means that every request has become more expensive.
  */
+@Tag("long")
 final class RequestCostTest extends ResourceTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int REQUESTS = 250;

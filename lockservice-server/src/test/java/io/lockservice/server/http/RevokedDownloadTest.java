@@ -23,12 +23,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup is not for an operator whose token is removed while it waits or downloads. */
 @Timeout(60)
+@Tag("long")
 final class RevokedDownloadTest {
     private static final String PATH = "/v1/cell/checkpoint";
 

@@ -7,10 +7,12 @@ import io.lockservice.process.Programs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server's log does not depend on the machine's locale. */
+@Tag("long")
 class LogLocaleTest {
     private static final String MESSAGE = "größe 大";
 

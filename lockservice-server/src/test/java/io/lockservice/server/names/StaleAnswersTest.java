@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica without a leader answers DNS queries only until its data is too old, unless it has {@code dns.staleTtlMs}. */
 @Timeout(120)
+@Tag("long")
 final class StaleAnswersTest {
     private static final String NAME = "nobody.service.paris.ls.";
     private static final String WEB = "web.service.paris.ls.";

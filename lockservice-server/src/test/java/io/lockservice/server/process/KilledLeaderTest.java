@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the process of a leader once. {@code KillRoundsTest} kills more, and under load. */
+@Tag("quick")
 final class KilledLeaderTest {
     private static final String LOCK = "/v1/locks/ls/local/job";
     private static final String FILE = "/v1/files/ls/local/result";

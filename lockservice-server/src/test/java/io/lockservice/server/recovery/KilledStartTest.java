@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A process that dies at any step of a start or a command leaves a directory from which the next start gets the same as
  * without that death. {@link SteppedFiles} finds the steps.
  */
+@Tag("long")
 final class KilledStartTest {
     private static final int KILLED = 137;
 
@@ -45,7 +46,6 @@ final class KilledStartTest {
     }
 
     /** The same with processes that really die. Each step takes a process, so this has only what moves whole data. */
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"DAMAGED_JOURNAL", "PUT_BACK", "RESTORE"})
     void theNextStartFindsItsWayAfterEachKill(Situation situation) throws Exception {

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys and tokens as login services make them. The JDK alone signs here, so that the library does not check itself. */
+@Tag("long")
 class JwtsTest {
     private static final String ISSUER = "https://login.example";
     private static final String NOT_SIGNED = "has no valid signature";

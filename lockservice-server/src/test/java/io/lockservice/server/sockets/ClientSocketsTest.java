@@ -29,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 @ParameterizedClass
 @CsvSource({"plain, 2", "jdk, 2", "boringssl, 2", "jdk, 0", "boringssl, 0"})
+@Tag("long")
 final class ClientSocketsTest {
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
     private static final int READ_BYTES = 16 << 10;

@@ -47,6 +47,7 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 @ParameterizedClass
 @CsvSource({"jdk, 0", "jdk, 2", "boringssl, 0", "boringssl, 2"})
+@Tag("long")
 class HttpsPortTest {
     private static final String TO_PLAIN_HTTP = "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n";
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Which adapters an application gets, without a cell. */
+@Tag("long")
 class AdaptersTest {
     private static final Set<Class<?>> ALL = new LinkedHashSet<>(Set.of(
             LockServiceClient.class,

@@ -29,6 +29,7 @@ import org.springframework.integration.support.locks.DefaultLockRegistry;
 
 /** The election of {@code lockservice.leader.role}, while the application runs. */
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class ElectionTest {
     private final LockServiceCell cell;
     private final Instances instances;

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Code that was written against a released starter must still compile, link and run. */
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class PublicApiTest {
     private static final String PROGRAM = """
             import io.lockservice.client.*;

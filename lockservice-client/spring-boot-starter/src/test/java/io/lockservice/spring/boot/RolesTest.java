@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ import org.springframework.scheduling.annotation.EnableAsync;
 
 /** The beans, listeners and endpoints of the roles. */
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class RolesTest {
     private static final String ROLES = "lockservice.leader.roles=dispatcher, cleaner";
 

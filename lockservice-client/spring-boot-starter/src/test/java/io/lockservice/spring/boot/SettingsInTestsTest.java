@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.lockservice.client.Session;
 import io.lockservice.client.node.Nodes;
 import io.lockservice.client.testkit.LockServiceTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -25,6 +26,7 @@ import org.springframework.test.annotation.DirtiesContext;
         })
 @LockServiceTest(replicas = 1)
 @DirtiesContext
+@Tag("long")
 class SettingsInTestsTest {
     @Test
     void theTestWritesTheSettings(Session session, @Autowired Environment environment) throws InterruptedException {

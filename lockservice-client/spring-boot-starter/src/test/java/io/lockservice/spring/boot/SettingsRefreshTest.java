@@ -51,6 +51,7 @@ import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 
 /** What a running application does with changes. */
+@Tag("long")
 class SettingsRefreshTest extends SettingsFixture {
     @ConfigurationProperties("shop")
     public static class Shop implements Validator {

@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jasypt.encryption.StringEncryptor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -37,6 +38,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.security.crypto.encrypt.TextEncryptor;
 
 /** Passwords that are encrypted, and that change. */
+@Tag("long")
 class SettingsSecretsTest extends SettingsFixture {
     private static final Path PAGE = Path.of("docs", "using", "spring-config.md");
     private static final String KEY = "encrypt.key=example";

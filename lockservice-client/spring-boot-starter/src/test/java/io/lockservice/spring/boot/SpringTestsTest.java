@@ -31,6 +31,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestConstructor;
 
 /** {@code @SpringBootTest} with {@code @LockServiceTest}. Each nested class stands for a class of an application's tests. */
+@Tag("long")
 class SpringTestsTest {
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({LockServiceAutoConfiguration.class, LockServiceIntegrationAutoConfiguration.class})

@@ -59,6 +59,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** At a stop the tasks end, then the listeners run, then the leader hands over, and then the client closes. */
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class StopTest {
     /** A stop that waits for nothing is over by then. */
     private static final long MOMENT_MS = 250;

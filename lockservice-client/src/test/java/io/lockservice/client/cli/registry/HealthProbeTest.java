@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What counts as healthy for {@code lockctl register}. */
 @Timeout(120)
+@Tag("long")
 class HealthProbeTest {
     private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What needs no other versions of libraries. {@link ApplicationBuildsIT} has those. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
+@Tag("long")
 class LibrariesTest {
     private static final Path MANUAL = Path.of("..", "docs", "using");
 

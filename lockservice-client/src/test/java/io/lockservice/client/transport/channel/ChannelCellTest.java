@@ -27,10 +27,12 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Channels to a real cell, and no HTTP beside them. */
 @LockServiceTest
+@Tag("long")
 class ChannelCellTest extends CellTest {
     private static final String FILE = "/v1/files/ls/local/big?parents=true";
 

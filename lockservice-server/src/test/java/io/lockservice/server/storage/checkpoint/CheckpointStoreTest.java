@@ -21,9 +21,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class CheckpointStoreTest {
     private static final String CELL = CheckpointFixture.CELL;
     private static final Configuration ALONE = CheckpointFixture.ALONE;

@@ -14,10 +14,12 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transfers a checkpoint from one store to another. */
+@Tag("long")
 class CheckpointTransferTest {
     private static final int CHUNK_BYTES = 10_000;
 

@@ -33,9 +33,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class CheckpointWriterTest {
     private static final Configuration ALONE =
             new Configuration(List.of(new Member(1, 77, true, "localhost", 7401, 7301)));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Distinguishes unfinished writes from damage. Neither may ever return wrong records. */
+@Tag("long")
 class JournalDamageTest {
     private static final long BINDING = 0x1234_5678_9abc_def0L;
     private static final JournalSettings SETTINGS = new JournalSettings(8 << 10, 12 << 10, 4 << 10);
@@ -242,7 +243,6 @@ class JournalDamageTest {
     }
 
     @Test
-    @Tag("long")
     void flippedBitIsCorruptionOrCutWithTheLastBatchOnly() {
         BatchFrame last = lastFrame();
         int[] outcomes = new int[3];

@@ -8,12 +8,14 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.testkit.LockServiceCell;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 class SettingsReaderTest {
     private static final String A = "/ls/local/a.yml";
     private static final String B = "/ls/local/b.yml";
