@@ -42,7 +42,10 @@ class CellCommandsTest extends CommandTest {
                 run("transfer", Integer.toString(next)).done().out());
         String status = run("status").done().out();
         assertTrue(status.contains("leader    replica " + next + "\n"), status);
-        assertTrue(status.contains("may fail  1 more\n"), status);
+        until(
+                "the followers have caught up",
+                () -> run("status").done().out(),
+                out -> out.contains("may fail  1 more\n"));
         int another = run("--json", "transfer").done().json().path("leader").asInt();
         assertTrue(another != next && another > 0);
         run("transfer", "9").failed(1, "not-found");
