@@ -55,7 +55,11 @@ final class Crossing {
         }
     }
 
-    private void send() {
+    /** Sends the gathered tasks now. Otherwise they cross when the sending loop has finished its current work. */
+    void send() {
+        if (gathered.isEmpty()) {
+            return;
+        }
         batches.add(gathered);
         gathered = new ArrayList<>();
         if (to.isTerminated()) {

@@ -187,7 +187,13 @@ final class PortEnd extends AbstractChannel {
         isOpen = false;
         unpassed.clear();
         loop.toSockets().add(socket::flush);
-        loop.toSockets().add(awaitedWrites > 0 ? socket::cutOff : socket::close);
+        if (awaitedWrites == 0) {
+            loop.toSockets().add(socket::close);
+            return;
+        }
+        loop.toSockets().add(socket::cutOff);
+        // The port gives that memory to the next reply at once, and one step of the replica can make many.
+        loop.toSockets().send();
     }
 
     // What else Netty asks of a channel

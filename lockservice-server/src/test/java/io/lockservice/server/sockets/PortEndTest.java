@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.check.InvariantViolation;
+import io.lockservice.process.Waiting;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -45,6 +48,24 @@ final class PortEndTest {
             client.getOutputStream().write(7);
             client.shutdownOutput();
             assertEquals(10 * pieceBytes, client.getInputStream().readAllBytes().length);
+        }
+    }
+
+    @Test
+    void aClientThatIsCutOffFreesItsReplyWhileTheReplicaIsStillBusy() throws IOException {
+        ByteBuf reply = Unpooled.wrappedBuffer(new byte[1 << 20]);
+        CompletableFuture<Boolean> stepEnds = new CompletableFuture<>();
+        try (Socket client = connect(socket -> socket.handler(request -> {
+            ChannelHandlerContext port =
+                    ((ConnectionBase) socket).channel().pipeline().firstContext();
+            var unusedWrite = port.writeAndFlush(reply);
+            var unusedClose = port.close();
+            stepEnds.join();
+        }))) {
+            client.getOutputStream().write(7);
+            Waiting.until("the reply is released", () -> reply.refCnt() == 0);
+        } finally {
+            stepEnds.complete(true);
         }
     }
 
