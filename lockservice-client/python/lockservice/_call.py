@@ -13,8 +13,8 @@ from dataclasses import dataclass, replace
 from queue import Empty, SimpleQueue
 from typing import Any
 
-from ._clock import Stopwatch, backoff
-from ._connections import Attempt, NotSent
+from ._clock import LOOK_SECONDS, Stopwatch, backoff
+from ._connections import Attempt, Connections, NotSent
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
 from ._replicas import Replicas, Response, log
 
@@ -46,16 +46,28 @@ class Timing:
     is_keep_alive: bool = False
     # The last keep-alive was late.
     is_urgent: bool = False
+    # A release goes on when a close has ended all other calls.
+    is_release: bool = False
 
 
 class Call:
     """An attempt that is late goes on in a thread beside the next, so a slow line only costs its own time."""
 
     def __init__(
-        self, replicas: Replicas, method: str, path: str, body: Any, headers: Mapping[str, str] | None, timing: Timing
+        self,
+        replicas: Replicas,
+        method: str,
+        path: str,
+        body: Any,
+        headers: Mapping[str, str] | None,
+        timing: Timing,
+        is_over: Callable[[], bool],
     ) -> None:
         timing = replace(timing, timeout=min(timing.timeout, _REPEATABLE_SECONDS))
         self._replicas, self._method, self._path, self._timing = replicas, method, path, timing
+        self._is_over = is_over
+        # Nobody waits for the end of a keep-alive, and there can be thousands.
+        self._look = _REPEATABLE_SECONDS if timing.is_keep_alive else LOOK_SECONDS
         self._headers = {name.title(): value for name, value in (headers or {}).items()}
         if body is not None and not isinstance(body, bytes):
             body = json.dumps(body).encode()
@@ -75,22 +87,23 @@ class Call:
         self._deadline = min(timing.timeout + timing.wait, _REPEATABLE_SECONDS)
         if timing.is_poll:
             self._deadline = timing.wait + (self._patience if timing.is_keep_alive else self._again)
-        self._not_before = [0.0] * len(replicas.all)
-        self._order = [(replicas.current + each) % len(replicas.all) for each in range(len(replicas.all))]
-        self._open: dict[Attempt, int] = {}
+        self._order = replicas.in_order()
+        self._not_before = dict.fromkeys(self._order, 0.0)
+        self._open: dict[Attempt, Connections] = {}
         self._outcomes: SimpleQueue[tuple[Attempt, Response | Exception]] = SimpleQueue()
         self._asks = True
         self._failures = 0
         self._last: Exception | None = None
         self._refusal: Error | None = None
-        self._where = replicas.all[self._order[0]].address
+        self._where = self._order[0].address
 
-    def run(self, is_over: Callable[[], bool] | None) -> Response:
+    def run(self) -> Response:
         try:
-            while self._now() < self._deadline and (self._asks or self._open) and not (is_over and is_over()):
+            while self._now() < self._deadline and (self._asks or self._open) and not self._is_over():
                 if self._asks and self._now() >= self._due:
                     self._ask()
                 until = min(self._due, self._deadline) if self._asks else self._deadline
+                until = min(until, self._now() + self._look)
                 with suppress(Empty):
                     if response := self._judge(*self._outcomes.get(timeout=max(0, until - self._now()))):
                         return response
@@ -99,10 +112,19 @@ class Call:
                 each.is_wanted = False
         raise self._failure()
 
+    def _look_further(self) -> None:
+        """An attempt has failed or is late, so the replicas may have been replaced."""
+        self._replicas.members.check_new(self._is_over)
+        for each in self._replicas.members.usable():
+            if each not in self._not_before:
+                self._not_before[each] = 0
+                self._order.insert(0, each)
+
     def _ask(self) -> None:
+        if self._open or self._failures:
+            self._look_further()
         now, count = self._now(), len(self._order)
-        for attempt, index in self._open.items():
-            replica = self._replicas.all[index]
+        for attempt, replica in self._open.items():
             if attempt.progress and attempt.progress.elapsed() < self._again:
                 self._due = now + self._patience
                 return
@@ -110,20 +132,20 @@ class Call:
                 self._replicas.own.missed(replica.address)
             elif replica.silence.elapsed() < self._again:
                 # It answers other calls, so it is only busy.
-                self._not_before[index] = now + self._again
+                self._not_before[replica] = now + self._again
         # Any majority has a replica that serves, if the cell does.
         together = count // 2 + 1 if self._timing.is_keep_alive and (self._timing.is_urgent or self._open) else 1
         self._due = now + self._patience
-        chosen: list[int] = []
-        for index in [each for each in self._order if self._not_before[each] <= now]:
+        chosen: list[Connections] = []
+        for replica in [each for each in self._order if self._not_before[each] <= now]:
             # One repeated attempt at a time gets past a dead connection. More would use up sockets in an outage.
             asked = list(self._open.values())
-            if len(chosen) < together and (index not in asked or len(set(asked)) == len(asked)):
-                chosen.append(index)
-                self._order.remove(index)
-                self._order.append(index)
-                self._not_before[index] = now + self._hold + self._again
-                self._start(index, is_alone=together == 1 and not asked)
+            if len(chosen) < together and (replica not in asked or len(set(asked)) == len(asked)):
+                chosen.append(replica)
+                self._order.remove(replica)
+                self._order.append(replica)
+                self._not_before[replica] = now + self._hold + self._again
+                self._start(replica, is_alone=together == 1 and not asked)
         if not chosen:
             return
         self._asks = not self._timing.is_poll
@@ -131,18 +153,18 @@ class Call:
         if len(self._open) > 1 and not self._timing.is_keep_alive:
             self._patience = min(2 * self._patience, self._timing.timeout / 6)
 
-    def _start(self, index: int, is_alone: bool) -> None:
-        timing, replica = self._timing, self._replicas.all[index]
+    def _start(self, replica: Connections, is_alone: bool) -> None:
+        timing = self._timing
         left = timing.timeout + timing.wait if timing.is_poll else self._deadline - self._now()
         limit = left + 1
-        if index in self._open.values():
+        if replica in self._open.values():
             limit = min(limit, self._hold + max(2 * self._again, 0 if timing.is_keep_alive else self._now()))
             if replica.silence.elapsed() >= self._again:
                 # A firewall may have dropped all connections.
                 replica.close_idle()
-        brief = min(self._hold + self._patience, self._deadline - self._now())
-        attempt = Attempt(limit, brief if is_alone else 0, 3 * self._again)
-        self._open[attempt] = index
+        brief = min(self._hold + self._patience, self._deadline - self._now(), self._look)
+        attempt = Attempt(limit, brief if is_alone else 0, 3 * self._again, self._is_over)
+        self._open[attempt] = replica
         # A replica without a leader must say so before the call ends.
         left = min(left, timing.timeout)
         headers = {"Lockservice-Timeout-Ms": str(max(1, min(60_000, int(left * 750)))), **self._headers}
@@ -150,7 +172,9 @@ class Call:
         def send() -> Iterator[None]:
             outcome: Response | Exception
             try:
-                outcome = yield from self._replicas.send(index, attempt, self._method, self._path, self._body, headers)
+                outcome = yield from self._replicas.send(
+                    replica, attempt, self._method, self._path, self._body, headers
+                )
             except Exception as error:
                 outcome = error
             self._outcomes.put((attempt, outcome))
@@ -166,7 +190,7 @@ class Call:
 
     def _judge(self, attempt: Attempt, outcome: Response | Exception) -> Response | None:
         """Returns the cell's answer or raises its refusal. After any other outcome, it plans the next attempt."""
-        index = self._open.pop(attempt)
+        replica = self._open.pop(attempt)
         pause, is_rejected = 0.0, False
         if isinstance(outcome, Exception):
             if not isinstance(outcome, (OSError, http.client.HTTPException)):
@@ -176,7 +200,7 @@ class Call:
             self._may_be_done |= self._is_write and not isinstance(outcome, NotSent)
             is_rejected = isinstance(outcome.__cause__, ssl.SSLCertVerificationError)
         elif outcome.status < 400:
-            self._served(attempt, index)
+            self._served(attempt, replica)
             return outcome
         else:
             self._last = error = refusal(outcome.json())
@@ -188,14 +212,16 @@ class Call:
             elif outcome.status >= 500 and outcome.status != 507:
                 self._may_be_done |= self._is_write
             else:
-                self._served(attempt, index)
+                self._served(attempt, replica)
                 self._refused(error, outcome.status)
                 return None
-        self._retry(index, pause, is_rejected)
+        self._retry(replica, pause, is_rejected)
         return None
 
-    def _served(self, attempt: Attempt, index: int) -> None:
-        self._replicas.served(index, self._now())
+    def _served(self, attempt: Attempt, replica: Connections) -> None:
+        self._replicas.served(replica, self._now())
+        if self._is_write:
+            self._replicas.last_write = Stopwatch()
         # A wait that a change has ended says nothing about the line.
         if (seconds := attempt.started.elapsed() - self._timing.wait) >= 0:
             self._replicas.round_trip = seconds
@@ -212,11 +238,11 @@ class Call:
         self._asks = False
         self._deadline = min(self._deadline, self._now() + self._again)
 
-    def _retry(self, index: int, pause: float, is_rejected: bool) -> None:
-        self._where = self._replicas.all[index].address
+    def _retry(self, replica: Connections, pause: float, is_rejected: bool) -> None:
+        self._where = replica.address
         log.debug("%s %s failed at %s: %s", self._method, self._path, self._where, self._last)
-        self._replicas.failed(index)
-        self._not_before[index] = 0
+        self._replicas.failed(replica)
+        self._not_before[replica] = 0
         self._failures += 1
         if self._failures >= len(self._order):
             # Credentials that have worked may be renewed in a moment. Others are wrong.

@@ -5,17 +5,31 @@ from __future__ import annotations
 import os
 import threading
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from queue import Empty, SimpleQueue
 from typing import Any
 from urllib.parse import quote
 
 from ._call import Call, Timing
-from ._errors import Error, OutcomeUnknown, SessionExpired, Unavailable
+from ._clock import LOOK_SECONDS, Stopwatch
+from ._errors import Closed, Error, Unavailable
 from ._replicas import Replicas, Response
 
 # More requests wait for their turn, so that load causes no handshakes.
 _MOST_AT_ONCE = 32
+
+# How long a caller who has no time left still waits for an answer, on a quick line.
+BRIEF_SECONDS = 1.8
+
+_TEMPORARY = {
+    "unavailable",
+    "outcome-unknown",
+    "session-expired",
+    "lock-lost",
+    "sequencer-invalid",
+    "quota-exceeded",
+    "storage-full",
+}
 
 
 def path_of(route: str, name: str) -> str:
@@ -31,18 +45,19 @@ class Turns:
         self._by_process: dict[int, SimpleQueue[None]] = {}
 
     @contextmanager
-    def one(self, timeout: float) -> Iterator[None]:
+    def one(self, timeout: float, is_over: Callable[[], bool] | None = None) -> Iterator[None]:
         if (free := self._by_process.get(os.getpid())) is None:
             free = SimpleQueue()
             for _ in range(_MOST_AT_ONCE):
                 free.put(None)
             free = self._by_process.setdefault(os.getpid(), free)
-        try:
-            free.get(timeout=timeout)
-        except Empty:
-            raise Unavailable(
-                "unavailable", f"{_MOST_AT_ONCE} earlier calls have taken all the time of this one"
-            ) from None
+        started = Stopwatch()
+        while True:
+            with suppress(Empty):
+                free.get(timeout=min(timeout, LOOK_SECONDS) if is_over else timeout)
+                break
+            if not is_over or is_over() or started.elapsed() >= timeout:
+                raise Unavailable("unavailable", f"{_MOST_AT_ONCE} earlier calls have taken all the time of this one")
         try:
             yield
         finally:
@@ -55,13 +70,28 @@ class Cell:
         # Python cannot wait for longer.
         self.timeout = min(timeout, threading.TIMEOUT_MAX / 2)
         self._turns = Turns()
+        # A close first ends all calls but the releases, and then those too.
+        self.refuses_calls = False
+        self.is_stopped = False
+        self.on_reached: Callable[[], None] = lambda: None
 
-    def is_temporary(self, error: Error) -> bool:
-        """Whether a program that can wait should try again."""
-        if error.code == "unauthenticated":
-            return self.replicas.was_accepted
-        waits = ("quota-exceeded", "storage-full")
-        return isinstance(error, (Unavailable, OutcomeUnknown, SessionExpired)) or error.code in waits
+    def is_temporary(self, error: BaseException | None) -> bool:
+        """Whether a program that can wait should try again, after this error or one of its causes."""
+        seen = set()
+        while error is not None and id(error) not in seen:
+            seen.add(id(error))
+            code = error.code if isinstance(error, Error) else ""
+            if code in _TEMPORARY or (code == "unauthenticated" and self.replicas.was_accepted):
+                return True
+            # A TaskGroup raises a group. Python 3.9 lacks its class.
+            if type(error).__name__ == "ExceptionGroup":
+                return all(map(self.is_temporary, getattr(error, "exceptions", [None])))
+            error = error.__cause__
+        return False
+
+    def is_overdue(self, late: float) -> bool:
+        """Whether a wait gives up, so long after its limit. A cell that answers writes is only busy or far away."""
+        return min(late, self.replicas.last_write.elapsed()) >= max(BRIEF_SECONDS, 3 * self.replicas.round_trip)
 
     def request(
         self,
@@ -74,10 +104,27 @@ class Cell:
     ) -> Response:
         """Sends a request with retries. It makes no further attempt once `is_over` says so."""
         timing = timing or Timing(self.timeout)
-        call = Call(self.replicas, method, path, body, headers, timing)
-        with nullcontext() if timing.wait or timing.is_keep_alive else self._turns.one(timing.timeout):
-            return call.run(is_over)
 
-    def close(self) -> None:
-        for each in self.replicas.all:
+        def is_closed() -> bool:
+            return self.is_stopped if timing.is_release else self.refuses_calls
+
+        def has_ended() -> bool:
+            return is_closed() or bool(is_over and is_over())
+
+        try:
+            if not is_closed():
+                call = Call(self.replicas, method, path, body, headers, timing, has_ended)
+                with nullcontext() if timing.wait or timing.is_keep_alive else self._turns.one(timing.timeout, is_over):
+                    return call.run()
+        except Unavailable:
+            if not is_closed():
+                raise
+        finally:
+            if self.replicas.was_accepted:
+                self.on_reached()
+        raise Closed("closed", "this client is closed")
+
+    def stop(self) -> None:
+        self.is_stopped = True
+        for each in self.replicas.members.usable():
             each.close()

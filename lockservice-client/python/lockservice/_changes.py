@@ -7,7 +7,7 @@ from copy import deepcopy
 from typing import Any, TypeVar
 
 from ._call import Timing
-from ._clock import backoff, spread
+from ._clock import backoff, pause, spread
 from ._errors import Closed, Error
 from ._replicas import log
 from ._session import Sessions
@@ -20,14 +20,15 @@ _POLL_SECONDS = 5
 
 def changes(sessions: Sessions, name: str, path: str, read: Callable[[Any], _T]) -> Iterator[_T]:
     """Polls `path`, and yields what `read` makes of its first page and of each page that tells of a change."""
+    sessions.check_open()
     cell, accept = sessions.cell, {"Accept": "application/json"}
     seen: list[_T] = []
     since, data, failures = None, None, 0
-    while not sessions.closed.is_set():
+    while not sessions.is_closing():
         try:
             query = "" if since is None else f"&since={since}&waitMs={_POLL_SECONDS * 1000}"
             timing: Timing | None = None if since is None else Timing(cell.timeout, _POLL_SECONDS, is_poll=True)
-            reply = cell.request("GET", path + query, None, accept, timing, sessions.closed.is_set)
+            reply = cell.request("GET", path + query, None, accept, timing, sessions.is_closing)
             if since is not None and reply.headers["Lockservice-Data"] != data:
                 # The cell may have been created again, with new revisions.
                 since = None
@@ -42,11 +43,11 @@ def changes(sessions: Sessions, name: str, path: str, read: Callable[[Any], _T])
             failures = failures if since is None else 0
             since, data = page["revision"], reply.headers["Lockservice-Data"]
         except Error as error:
-            if isinstance(error, Closed) or sessions.closed.is_set():
+            if isinstance(error, Closed) or sessions.is_closing():
                 return
             if since is None and not (seen and cell.is_temporary(error)):
                 raise
             if since is None or failures:
                 log.warning("the watch of %s begins again: %s", name, error)
             since, failures = None, failures + 1
-            sessions.closed.wait(spread() if failures == 1 else backoff(failures))
+            pause(spread() if failures == 1 else backoff(failures), sessions.is_closing)

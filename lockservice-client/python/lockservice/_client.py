@@ -13,7 +13,8 @@ from urllib.parse import quote, urlencode
 
 from ._cell import Cell, path_of
 from ._changes import changes
-from ._election import campaign, campaign_async
+from ._discovery import Discovery
+from ._election import Candidacy
 from ._errors import NotFound
 from ._lock import Lock
 from ._registry import Instance, Registration
@@ -48,7 +49,8 @@ class Client:
 
     The arguments up to `token_file` default to the variables that lockctl reads, such as LOCKSERVICE_CELL. Operators
     see `name` beside a lock. `lease` is how long the cell keeps the locks of a silent program, and `timeout` how long a
-    call tries to reach the cell. With `cell_id`, the client uses only the cell with that id.
+    call tries to reach the cell. With `cell_id`, the client uses only the cell with that id. With
+    `discover_replicas=False`, it uses only the given addresses.
     """
 
     def __init__(
@@ -64,6 +66,7 @@ class Client:
         name: str | None = None,
         lease: float = 12,
         timeout: float = 10,
+        discover_replicas: bool = True,
     ) -> None:
         if not 1 <= lease <= 86400 or not timeout > 0:
             raise ValueError("lease must be 1 to 86,400 seconds, and timeout more than 0 seconds")
@@ -73,6 +76,8 @@ class Client:
         self._cell = Cell(Replicas(replicas, identity, pinned_id(cell_id)), timeout)
         program = os.path.basename(sys.argv[0]) if sys.argv else ""
         self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease)
+        if discover_replicas:
+            self._cell.on_reached = Discovery(self._cell, self._sessions).start
 
     def lock(
         self, name: str, *, wait: float | None = None, shared: bool = False, note: str = "", lock_delay: float = 0
@@ -85,25 +90,46 @@ class Client:
 
     @overload
     def elect(  # type: ignore[overload-overlap]
-        self, name: str, lead: Callable[[Lock], Coroutine[Any, Any, object]], *, note: str = "", lock_delay: float = 0
+        self,
+        name: str,
+        lead: Callable[[Lock], Coroutine[Any, Any, object]],
+        *,
+        note: str = "",
+        lock_delay: float = 0,
+        retry_on_error: bool = False,
     ) -> Coroutine[Any, Any, None]: ...
 
     @overload
-    def elect(self, name: str, lead: Callable[[Lock], object], *, note: str = "", lock_delay: float = 0) -> None: ...
+    def elect(
+        self,
+        name: str,
+        lead: Callable[[Lock], object],
+        *,
+        note: str = "",
+        lock_delay: float = 0,
+        retry_on_error: bool = False,
+    ) -> None: ...
 
-    def elect(self, name: str, lead: Callable[[Lock], object], *, note: str = "", lock_delay: float = 0) -> object:
+    def elect(
+        self,
+        name: str,
+        lead: Callable[[Lock], object],
+        *,
+        note: str = "",
+        lock_delay: float = 0,
+        retry_on_error: bool = False,
+    ) -> object:
         """Calls `lead` each time this program becomes the leader. It must return soon after the lock is lost.
 
-        The candidacy ends if `lead` returns or raises while it still leads, or with `close`. If `lead` is an
-        `async def`, await the result. Cancelling that task ends the candidacy too.
+        The candidacy ends with `close`, or if `lead` returns or fails by itself while it still leads. After a temporary
+        error of the client, or any error with `retry_on_error`, the program hands over, pauses and queues again.
+
+        If `lead` is an `async def`, await the result. Cancelling that task ends the candidacy too.
         """
-
-        def new_lock() -> Lock:
-            return Lock(self._sessions, name, _lock_fields(False, note, lock_delay), None, True)
-
+        candidacy = Candidacy(self._sessions, name, _lock_fields(False, note, lock_delay), retry_on_error)
         if inspect.iscoroutinefunction(lead):
-            return campaign_async(new_lock, lead)
-        campaign(new_lock, lead)
+            return candidacy.run_async(lead)
+        candidacy.run(lead)
         return None
 
     def leader(self, name: str) -> Leader | None:
@@ -212,14 +238,14 @@ class Client:
 
         If the request has a `waitMs`, give that time as `wait` too.
         """
-        self._sessions.check_open()
         return self._sessions.request(method, path, body, headers or {}, wait)
 
     def close(self) -> None:
         """Ends all locks, candidacies, registrations and watches.
 
-        The work of a `with` or an `elect` is told as at a loss, and keeps its lock until it ends. This call waits for
-        that up to the timeout. A lock from `acquire` is released at once, so stop its work first.
+        The work of a `with` or an `elect` is told as at a loss. It keeps its lock, and can read and write, until it
+        ends or the timeout is over. This call waits for that, unless its own thread runs such work. It does not wait
+        for the work under a lock from `acquire`, so stop that first.
         """
         self._sessions.close()
 

@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import random
 import time
+from collections.abc import Callable
+
+# A wait looks this often for what wakes no thread: a suspension, a close, or a limit that moves.
+LOOK_SECONDS = 0.25
 
 
 class Stopwatch:
@@ -15,6 +19,14 @@ class Stopwatch:
 
     def elapsed(self) -> float:
         return max(time.monotonic() - self._monotonic, time.time() - self._wall)
+
+
+def pause(seconds: float, is_over: Callable[[], bool], step: float = LOOK_SECONDS) -> bool:
+    """Sleeps until `is_over`, and returns its answer. It takes no mutex, for which a signal handler could wait."""
+    started = Stopwatch()
+    while not is_over() and (left := seconds - started.elapsed()) > 0:
+        time.sleep(min(left, step))
+    return is_over()
 
 
 def spread(spare: float = 1) -> float:

@@ -8,7 +8,7 @@ import selectors
 import socket
 import ssl
 from collections import deque
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from contextlib import suppress
 from dataclasses import dataclass, field
 
@@ -36,6 +36,7 @@ class Attempt:
     # How long the caller's thread can wait for the reply to begin, and then for each of its parts.
     brief: float
     stall: float
+    is_call_over: Callable[[], bool]
     started: Stopwatch = field(default_factory=Stopwatch)
     is_sent: bool = False
     is_wanted: bool = True
@@ -70,7 +71,7 @@ class Connections:
         connection = connection or self._connect(attempt.left())
         # A call first withdraws its attempts, and then looks which were sent. So this order leaves no gap.
         attempt.is_sent = True
-        if not attempt.is_wanted:
+        if not attempt.is_wanted or attempt.is_call_over():
             self._keep(connection)
             raise NotSent("the call has ended")
         try:

@@ -1,52 +1,141 @@
-"""Candidacies, in a thread or in asyncio. Each leadership is one hold of a lock."""
+"""Candidacies, in a thread or in asyncio, by the rules in docs/reference/lifecycle.md."""
 
 from __future__ import annotations
 
+import logging
+import random
+import threading
 from collections.abc import Callable, Coroutine
+from contextlib import suppress
 from typing import Any
 
-from ._errors import Closed
+from ._call import Timing
+from ._cell import BRIEF_SECONDS
+from ._clock import LOOK_SECONDS, Stopwatch, pause
+from ._errors import Closed, Error
 from ._lock import Lock, in_thread
 from ._replicas import log
+from ._session import Sessions
+
+_FIRST_PAUSE_SECONDS = 0.5
+_LONGEST_PAUSE_SECONDS = 30
+
+# After a leadership of this length, the pauses start short again.
+_STEADY_SECONDS = 10
 
 
-def campaign(new_lock: Callable[[], Lock], lead: Callable[[Lock], object]) -> None:
-    while True:
-        try:
-            held = new_lock().__enter__()
-        except Closed:
-            return
-        try:
-            if isinstance(lead(held), Coroutine):
-                raise TypeError("give elect the `async def` itself or a functools.partial of it, and await elect")
-            if held.is_held():
+class _Term:
+    """One leadership. It logs its beginning and its end, each once."""
+
+    def __init__(self, held: Lock) -> None:
+        assert held._session
+        self.held, self._session = held, held._session
+        self.started = Stopwatch()
+        self.failure: Exception | None = None
+        self._logged = threading.Lock()
+        log.info("leads %s with token %d", held.name, held.token)
+        self._session._log_loss = self.log_end
+
+    def is_confirmed(self) -> bool:
+        """Asks the cell, because the work can learn of a loss first. Without an answer, the lease decides."""
+        if self.held.is_held():
+            with suppress(Error):
+                body, timing = {"sequencer": self.held.sequencer}, Timing(BRIEF_SECONDS)
+                if not self._session._cell.request("POST", "/v1/sequencers/check", body, None, timing).json()["valid"]:
+                    self._session._end("the lock was taken away")
+        return self.held.is_held()
+
+    def log_end(self, why: str) -> None:
+        if self._logged.acquire(blocking=False):
+            loss = self._session._loss
+            log.log(logging.WARNING if loss else logging.INFO, "no longer leads %s: %s", self.held.name, loss or why)
+
+    def end(self) -> None:
+        self.log_end("the candidacy has ended")
+        self.held.release()
+
+
+class Candidacy:
+    def __init__(self, sessions: Sessions, name: str, fields: dict[str, Any], retries: bool) -> None:
+        self._sessions, self._name, self._fields, self._retries = sessions, name, fields, retries
+        self._next_pause = _FIRST_PAUSE_SECONDS
+
+    def _new_lock(self) -> Lock:
+        return Lock(self._sessions, self._name, self._fields, None, True)
+
+    def run(self, lead: Callable[[Lock], object]) -> None:
+        seconds: float | None = 0
+        while seconds is not None:
+            pause(seconds, self._sessions.is_closing)
+            try:
+                term = _Term(self._new_lock().__enter__())
+            except Closed:
                 return
-        except Exception:
-            if _ends_with_failure(held):
-                raise
-        finally:
-            held.release()
+            try:
+                try:
+                    result = lead(term.held)
+                except Exception as error:
+                    result, term.failure = None, error
+                if isinstance(result, Coroutine):
+                    raise TypeError("give elect the `async def` itself or a functools.partial of it, and await elect")
+                seconds = self._judge(term, term.is_confirmed())
+            finally:
+                term.end()
 
+    async def run_async(self, lead: Callable[[Lock], Any]) -> None:
+        import asyncio
 
-async def campaign_async(new_lock: Callable[[], Lock], lead: Callable[[Lock], Any]) -> None:
-    while True:
-        try:
-            held = await new_lock().__aenter__()
-        except Closed:
-            return
-        try:
-            await lead(held)
-            if held.is_held():
+        seconds: float | None = 0
+        while seconds is not None:
+            paused = Stopwatch()
+            while (left := seconds - paused.elapsed()) > 0 and not self._sessions.is_closing():
+                await asyncio.sleep(min(left, LOOK_SECONDS))
+            try:
+                term = _Term(await self._new_lock().__aenter__())
+            except Closed:
                 return
-        except Exception:
-            if _ends_with_failure(held):
-                raise
-        finally:
-            await in_thread(held.release)
+            try:
+                try:
+                    await lead(term.held)
+                except Exception as error:
+                    term.failure = error
+                    if _hides_cancellation(error):
+                        raise
+                seconds = self._judge(term, await in_thread(term.is_confirmed))
+            finally:
+                await in_thread(term.end)
+
+    def _judge(self, term: _Term, still_leads: bool) -> float | None:
+        """Returns the pause before the next term, or None if there is none. Raises a failure that is final."""
+        failure = term.failure
+        if self._sessions.is_closing():
+            term.log_end("the client is closed")
+        else:
+            term.log_end("the work has returned" if failure is None else "the work has failed")
+        if term.started.elapsed() >= _STEADY_SECONDS:
+            self._next_pause = _FIRST_PAUSE_SECONDS
+        if not still_leads:
+            longest = 0.0
+        elif failure is None:
+            return None
+        elif self._sessions.cell.is_temporary(failure):
+            longest = _FIRST_PAUSE_SECONDS
+        elif self._retries:
+            longest, self._next_pause = self._next_pause, min(2 * self._next_pause, _LONGEST_PAUSE_SECONDS)
+        else:
+            raise failure
+        if failure is not None:
+            log.warning("the former leader of %s has failed", self._name, exc_info=failure)
+        return random.uniform(longest / 2, longest)
 
 
-def _ends_with_failure(held: Lock) -> bool:
-    if held.is_held():
-        return True
-    log.warning("the former leader of %s has failed", held.name, exc_info=True)
-    return False
+def _hides_cancellation(error: BaseException) -> bool:
+    """Whether the work has failed while it cleaned up after the cancellation of its task."""
+    import asyncio
+
+    # A timeout also cancels, but only a part of the work.
+    while error.__context__ and not isinstance(error, (asyncio.TimeoutError, asyncio.CancelledError)):
+        error = error.__context__
+    # Only from Python 3.11 on does a task know whether it was the one that was cancelled.
+    cancelling = getattr(asyncio.current_task(), "cancelling", lambda: True)
+    return isinstance(error, asyncio.CancelledError) and bool(cancelling())

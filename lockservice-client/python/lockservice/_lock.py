@@ -9,9 +9,9 @@ import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from ._cell import path_of
-from ._clock import Stopwatch, backoff
-from ._errors import Closed, Error, LockLost, OutcomeUnknown, SessionExpired, Unavailable
+from ._cell import BRIEF_SECONDS, path_of
+from ._clock import Stopwatch, backoff, pause
+from ._errors import Closed, Error, LockLost, NotFound, OutcomeUnknown, SessionExpired, Unavailable
 from ._replicas import log
 from ._session import Session, Sessions
 
@@ -34,7 +34,8 @@ class Lock:
         self._sessions = sessions
         self._path = path_of("locks", name)
         self._fields = fields
-        self._wait = math.inf if wait is None else wait
+        self._wait = math.inf if wait is None else max(0, wait)
+        self._started = Stopwatch()
         self._is_candidate = is_candidate
         self._session: Session | None = None
         self._worker: threading.Thread | None = None
@@ -43,62 +44,72 @@ class Lock:
         self._is_released = False
 
     def acquire(self) -> Lock:
-        """Waits for the lock, also through outages once it has reached the cell."""
+        """Waits for the lock, also through outages once the client has reached the cell."""
         if self._is_used:
             raise RuntimeError(f"this object stands for one hold; call lock('{self.name}') again")
-        self._is_used = True
+        self._is_used, self._started = True, Stopwatch()
         try:
             self._acquire()
         except BaseException as error:
             if self._session:
                 # A cell that has not answered must not delay the caller a second time.
-                self._session._close(0 if isinstance(error, Unavailable) else self._sessions.cell.timeout)
+                left = BRIEF_SECONDS + min(0, self._left())
+                self._session._close(0 if isinstance(error, Unavailable) else left)
             raise
         return self
 
     def _acquire(self) -> None:
-        started, failures = Stopwatch(), 0
+        cell, failures = self._sessions.cell, 0
         while not self._is_granted:
             self._check_wanted()
             try:
-                self._ask(self._wait - started.elapsed())
+                self._ask()
                 failures = 0
             except Error as error:
                 self._check_wanted()
-                goes_on = (self._is_candidate or self._session) and started.elapsed() < self._wait
-                if not goes_on and isinstance(error, OutcomeUnknown):
-                    raise Unavailable("unavailable", f"{self.name} was not acquired: {error.__cause__}") from error
-                if not goes_on or not self._sessions.cell.is_temporary(error):
+                goes_on = (self._is_candidate or cell.replicas.was_accepted) and self._left() > 0
+                if not goes_on and isinstance(error, (OutcomeUnknown, SessionExpired, NotFound)):
+                    why = error.__cause__ or error
+                    raise Unavailable("unavailable", f"{self.name} was not acquired: {why}") from error
+                # The node is missing only if somebody has deleted it during the request.
+                if not goes_on or not (cell.is_temporary(error) or isinstance(error, NotFound)):
                     raise
                 if isinstance(error, SessionExpired) and self._session:
                     self._session._end()
                 log.warning("still waiting for %s: %s", self.name, error)
                 failures += 1
-                self._sessions.closed.wait(backoff(failures))
+                pause(min(backoff(failures), self._left()), self._is_over)
+
+    def _left(self) -> float:
+        return self._wait - self._started.elapsed()
+
+    def _is_over(self) -> bool:
+        return self._is_released or self._sessions.is_closing() or self._sessions.cell.is_overdue(-self._left())
 
     def _check_wanted(self) -> None:
         self._sessions.check_open()
         if self._is_released:
             raise Closed("closed", f"the wait for {self.name} was cancelled")
 
-    def _ask(self, left: float) -> None:
+    def _ask(self) -> None:
         if self._session is None or self._session._is_over:
             if self._session:
                 self._session._close(0)
-            self._session = self._sessions.open()
+            self._session = self._sessions.open(None, self._is_over)
             self._check_wanted()
         session = self._session
         session._was_granted = False
         # The queue entry stays after this request, and a keep-alive brings the news of the grant.
-        queued = {"waitMs": 1, "keepPlace": True} if left > 0 else {}
-        response = session.request("PUT", self._path, {**self._fields, **queued})
+        queued = {"waitMs": 1, "keepPlace": True} if self._left() > 0 else {}
+        fields, headers = {**self._fields, **queued}, {"Lockservice-Session": session.id}
+        response = self._sessions.cell.request("PUT", self._path, fields, headers, None, self._is_over)
         if response.status == 202:
             session._is_queued = True
             session._notify()
-            session._wait(lambda: session._was_granted, left)
+            session._wait(lambda: session._was_granted, self._left())
             return
         session._is_queued = False
-        session._rely()
+        session._rely(self._is_over)
         self.token, self.sequencer = response.json()["token"], response.json()["sequencer"]
         session._worker, session._sequencer = self._worker, self.sequencer
         # A close that has not seen the worker releases the lock.
@@ -128,7 +139,7 @@ class Lock:
         """Releases the lock or ends the wait for it, from any thread. A second call does nothing."""
         self._is_released = True
         if self._session:
-            self._session.close()
+            self._session._close(self._sessions.cell.timeout if self._is_granted else BRIEF_SECONDS)
 
     def __enter__(self) -> Lock:
         self._worker = threading.current_thread()

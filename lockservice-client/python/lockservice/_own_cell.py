@@ -33,7 +33,7 @@ class OwnCell:
     """The cell that a client belongs to. It needs no mutex, which a fork could leave locked."""
 
     def __init__(self, addresses: list[Address], pinned: str) -> None:
-        self._addresses = set(addresses)
+        self.addresses = set(addresses)
         self._is_pinned = bool(pinned)
         # In a dict, because `setdefault` lets only one of several first answers win.
         self._known = {"id": pinned} if pinned else {}
@@ -96,11 +96,11 @@ class OwnCell:
 
     def _is_replaced_by(self, search: _Search, other: str, address: Address) -> bool:
         met = list(search.others.copy().values())
-        has_most = 2 * met.count(other) > len(self._addresses)
+        has_most = 2 * met.count(other) > len(self.addresses)
         is_neighbour = other in self._neighbours
-        may_be_proxies = len(met) == len(self._addresses) and search.refusals < _REFUSALS_OF_PROXIES
+        may_be_proxies = len(met) == len(self.addresses) and search.refusals < _REFUSALS_OF_PROXIES
         if may_be_proxies or (is_neighbour and not has_most):
             return False
         looks_restored = not is_neighbour and (has_most or address in self._homes)
         least = _SHORT_SEARCH_SECONDS if looks_restored else _LONG_SEARCH_SECONDS
-        return all(search.missed_after.get(each, 0) >= least for each in self._addresses)
+        return all(search.missed_after.get(each, 0) >= least for each in self.addresses)

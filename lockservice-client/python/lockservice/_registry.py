@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
-from ._clock import backoff
+from ._clock import backoff, pause
 from ._errors import Error, NotFound
 from ._replicas import log
 from ._session import Session, Sessions
@@ -55,7 +55,7 @@ class Registration:
             if not self._session.wait_lost(min(self._sessions.lease, _CHECK_SECONDS)) and not self._is_missing():
                 continue
             self._session._close(0)
-            if self._sessions.closed.wait(backoff(failures)) or self._is_closed:
+            if pause(backoff(failures), self._sessions.is_closing) or self._is_closed:
                 return
             try:
                 self._session, failures = self._register(), 0

@@ -12,6 +12,7 @@ from typing import Any
 from ._clock import Stopwatch
 from ._connections import Attempt, Connections, NotSent
 from ._errors import refusal
+from ._members import Members
 from ._own_cell import OwnCell
 from ._settings import Address, Identity
 
@@ -34,24 +35,25 @@ class Replicas:
     """What all calls of a client share."""
 
     def __init__(self, addresses: list[Address], identity: Identity, cell_id: str) -> None:
-        self.all = [Connections(each, identity) for each in addresses]
         self.own = OwnCell(addresses, cell_id)
+        self.members = Members(addresses, identity, self.own)
         # Where a call begins, and how many seconds the last answer took.
-        self.current = 0
+        self._current = self.members.usable()[0]
         self.round_trip = 0.0
+        self.last_write = Stopwatch()
         self.was_accepted = False
         self._identity = identity
 
     def send(
         self,
-        index: int,
+        replica: Connections,
         attempt: Attempt,
         method: str,
         path: str,
         body: bytes | None,
         given: dict[str, str],
     ) -> Generator[None, None, Response]:
-        replica, headers = self.all[index], dict(given)
+        headers = dict(given)
         if cell_id := self.own.id:
             headers.setdefault("Lockservice-Cell-Id", cell_id)
         if token := self._identity.token():
@@ -67,16 +69,23 @@ class Replicas:
             raise NotSent(refusal(response.json())) if refuses_id else OSError(f"the other cell {named} has answered")
         return response
 
-    def served(self, index: int, call_seconds: float) -> None:
+    def in_order(self) -> list[Connections]:
+        """The order in which a call asks. Addresses that the cell does not list may be gone, so they come last."""
+        usable, current = self.members.usable(), self._current
+        first = usable.index(current) if current in usable else 0
+        turned = usable[first:] + usable[:first]
+        return sorted(turned, key=lambda each: each is not current and each.address not in self.members.listed)
+
+    def served(self, replica: Connections, call_seconds: float) -> None:
         """The client stays with a replica that answers other calls, because a move costs connections."""
         self.was_accepted = True
-        if self.all[self.current].silence.elapsed() >= call_seconds:
-            self.current = index
+        if self._current.silence.elapsed() >= call_seconds:
+            self._current = replica
 
-    def failed(self, index: int) -> None:
-        self.own.missed(self.all[index].address)
-        if self.current == index:
-            self.current = (index + 1) % len(self.all)
+    def failed(self, replica: Connections) -> None:
+        self.own.missed(replica.address)
+        if self._current is replica:
+            self._current = next((each for each in self.in_order() if each is not replica), replica)
 
 
 def _is_of_a_replica(response: Response) -> bool:

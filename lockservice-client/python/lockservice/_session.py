@@ -10,12 +10,13 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Mapping
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
+from functools import partial
 from typing import Any
 
 from ._call import Timing
-from ._cell import Cell, Turns
-from ._clock import Stopwatch, backoff, spread
+from ._cell import BRIEF_SECONDS, Cell, Turns
+from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause, spread
 from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
 from ._replicas import Response, log
 
@@ -28,8 +29,8 @@ _LONGEST_WAIT_SECONDS = 20
 # Each keep-alive that waits at the cell takes a connection. Further sessions wait here, unless they are in a queue.
 _MOST_WAITING = 64
 
-# A wait does not count the time of a suspension, so it looks at the clocks this often.
-_LOOK_SECONDS = 0.25
+# A close looks this often whether the work and the releases have ended.
+_CLOSE_LOOK_SECONDS = 0.01
 
 # A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
 _GRACE_SECONDS = 45
@@ -43,7 +44,7 @@ class Sessions:
 
     def __init__(self, cell: Cell, name: str, lease: float) -> None:
         self.cell = cell
-        self.closed = threading.Event()
+        self._closing: Stopwatch | None = None
         self._name = name
         self.lease = lease
         # For each process, the sessions outside a queue whose keep-alive waits at the cell.
@@ -51,22 +52,26 @@ class Sessions:
         # Keep-alives never wait behind calls.
         self.turns = Turns()
 
+    def is_closing(self) -> bool:
+        return self._closing is not None
+
     def check_open(self) -> None:
-        if self.closed.is_set():
+        if self.is_closing():
             raise Closed("closed", "this client is closed")
 
-    def open(self, name: str | None = None) -> Session:
+    def open(self, name: str | None = None, is_over: Callable[[], bool] | None = None) -> Session:
         self.check_open()
         host = re.sub("[^!-~]", "", socket.gethostname())[:64] or "unknown"
         fields = {"client": (name or self._name)[:128], "leaseMs": round(self.lease * 1000)}
         sent = Stopwatch()
         try:
-            opened = self.cell.request("POST", "/v1/sessions", fields, {"Lockservice-Host": host}).json()
+            opened = self.cell.request("POST", "/v1/sessions", fields, {"Lockservice-Host": host}, None, is_over).json()
         except OutcomeUnknown as error:
+            self.check_open()
             raise Unavailable("unavailable", f"no session was opened: {error.__cause__}") from error
         session = Session(self, opened, sent)
-        if self.closed.is_set():
-            session.close()
+        if self.is_closing():
+            session._close(0)
         self.check_open()
         return session
 
@@ -79,32 +84,53 @@ class Sessions:
                 each._is_told |= each._sequencer in headers.values()
             raise
 
+    def _own(self) -> list[Session]:
+        return [each for each in list(_open) if each._client is self and each._process == os.getpid()]
+
     def close(self) -> None:
-        self.closed.set()
-        _close_all([each for each in list(_open) if each._client is self], is_exit=False)
-        self.cell.close()
+        """Each caller takes all steps itself. A signal handler must not wait for a close that it has interrupted."""
+        started = self._tell()
+        if all(each._worker is not threading.current_thread() for each in self._own()):
+            self._finish(started)
+            return
+        # The caller's own work can end only after this call. If Python starts no thread any more, the exit finishes.
+        with suppress(RuntimeError):
+            threading.Thread(target=self._finish, args=(started,), name="lockservice-close", daemon=True).start()
+
+    def _tell(self) -> Stopwatch:
+        """Tells the holders, and ends the waits and registrations. Returns the time since the first close."""
+        started = self._closing = self._closing or Stopwatch()
+        for each in self._own():
+            if each._is_relied_on:
+                each._notify()
+            else:
+                each._close(0)
+        return started
+
+    def _finish(self, started: Stopwatch) -> None:
+        cell = self.cell
+
+        def wait(seconds: float, is_open: Callable[[Session], bool]) -> None:
+            pause(seconds, lambda: cell.is_stopped or not any(map(is_open, self._own())), _CLOSE_LOOK_SECONDS)
+
+        wait(cell.timeout - started.elapsed(), lambda each: each._worker is not None)
+        cell.refuses_calls = True
+        # If the work has not stopped, its lease runs out.
+        for each in self._own():
+            if not each._worker:
+                each._close(0)
+        wait(max(BRIEF_SECONDS, cell.timeout - started.elapsed()), lambda each: each._worker is None)
+        cell.stop()
 
 
-def _close_all(sessions: list[Session], is_exit: bool) -> None:
-    """Work is only told to stop. Its end closes its session."""
-    started, caller = Stopwatch(), threading.current_thread()
-    own = [each for each in sessions if each._process == os.getpid()]
+@atexit.register
+def _close_all() -> None:
+    own = [each for each in list(_open) if each._process == os.getpid()]
     for each in own:
-        each._client.closed.set()
-        if each._worker and is_exit and (each._worker is caller or not each._worker.is_alive()):
+        if (worker := each._worker) and (worker is threading.current_thread() or not worker.is_alive()):
             each._worker = None
-        if each._worker:
-            each._stopping = each._stopping or started
-            each._notify()
-        else:
-            each._close(0)
-    for each in own:
-        # A signal handler runs in the thread whose work it would wait for.
-        if each._worker is not caller or each._closing.locked():
-            each._deleted.wait(each._cell.timeout - (each._stopping or started).elapsed())
-
-
-atexit.register(lambda: _close_all(list(_open), is_exit=True))
+    for client, started in [(client, client._tell()) for client in {each._client for each in own}]:
+        client._finish(started)
 
 
 class Session:
@@ -120,14 +146,14 @@ class Session:
         self._changed = threading.Condition()
         # Until a program relies on the lease, the session outlasts any outage that the cell forgives.
         self._is_relied_on = False
-        # The thread that works under its lock, and since when that work should stop.
+        # The thread that works under its lock.
         self._worker: threading.Thread | None = None
-        self._stopping: Stopwatch | None = None
         self._sequencer: str | None = None
         self._is_over = False
         # Why it has ended, unless the program has closed it, and whether the program has seen the end.
         self._loss: str | None = None
         self._is_told = False
+        self._log_loss: Callable[[str], None] = partial(log.warning, "session %s is lost: %s", self.id)
         self._is_queued = False
         self._was_granted = False
         self._closing = threading.Lock()
@@ -141,7 +167,7 @@ class Session:
 
     def remaining(self) -> float:
         """For how many seconds the session certainly lives without another reply of the cell. 0 once it is lost."""
-        left = 0 if self._stopping else self._left()
+        left = 0 if self._client.is_closing() else self._left()
         self._is_told |= left == 0
         return left
 
@@ -151,13 +177,13 @@ class Session:
         if self._process != os.getpid():
             self._is_over = True
         elif left <= 0 and self._is_relied_on:
-            self._end("its lease may have run out")
+            self._end("the client could not renew its lease in time")
         return 0 if self._is_over else max(0, left)
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits until the session is lost or closed. Returns False if the timeout came first."""
-        self._wait(lambda: self._stopping is not None, timeout)
-        has_ended = self._is_over or self._stopping is not None
+        self._wait(self._client.is_closing, timeout)
+        has_ended = self._is_over or self._client.is_closing()
         self._is_told |= has_ended
         return has_ended
 
@@ -173,11 +199,11 @@ class Session:
                 left = math.inf if timeout is None else timeout - started.elapsed()
                 if self._is_over or is_done() or left <= 0:
                     return
-                self._changed.wait(min(left, lease or _LOOK_SECONDS, _LOOK_SECONDS))
+                self._changed.wait(min(left, lease or LOOK_SECONDS, LOOK_SECONDS))
 
-    def _rely(self) -> None:
+    def _rely(self, is_over: Callable[[], bool] = lambda: False) -> None:
         """Waits until the lease is certain. It may have run out while a reply was on its way."""
-        self._wait(lambda: self._left() > 0, self._cell.timeout)
+        self._wait(lambda: self._left() > 0 or is_over(), self._cell.timeout)
         if self._left() == 0 and not self._is_over:
             raise Unavailable("unavailable", "the cell does not confirm the session")
         self._is_relied_on = True
@@ -202,8 +228,7 @@ class Session:
     def _keep_alive(self) -> None:
         ack, failures, waiting = 0, 0, self._client.waiting.setdefault(self._process, set())
         is_urgent = False
-        # If the work does not stop, the lease runs out.
-        while not self._is_over and not (self._stopping and self._stopping.elapsed() >= self._cell.timeout):
+        while not self._is_over and not self._cell.refuses_calls:
             spare = self._spare()
             wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if spare > 0 and not failures else 0
             if wait and len(waiting) >= _MOST_WAITING and not self._is_queued:
@@ -219,7 +244,9 @@ class Session:
                     path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
                     kept = self._cell.request("POST", path, fields, None, timing, lambda: self._is_over).json()
             except SessionExpired:
-                self._end("the cell has ended it")
+                self._end("the cell has ended the session")
+                return
+            except Closed:
                 return
             except Error as error:
                 failures += 1
@@ -244,7 +271,7 @@ class Session:
     def _renewed(self, kept: dict[str, Any], sent: Stopwatch) -> None:
         types = {event["type"] for event in kept["events"]}
         if types & {"lock-lost", "events-dropped"}:
-            self._end("its lock was taken away")
+            self._end("the lock was taken away")
         with self._changed:
             # A late reply must not hide that the lease had run out.
             self._left()
@@ -257,8 +284,8 @@ class Session:
         if is_loss:
             self._loss = why
         self._is_over = True
-        if is_loss:
-            log.warning("session %s is lost: %s", self.id, why)
+        if why and is_loss:
+            self._log_loss(why)
         self._notify()
 
     def _notify(self) -> None:
@@ -273,6 +300,7 @@ class Session:
     def _close(self, timeout: float) -> None:
         self._left()
         self._end()
+        self._worker = None
         if self._process != os.getpid():
             return
         if self._closing.acquire(blocking=False):
@@ -284,17 +312,17 @@ class Session:
         self._deleted.wait(timeout)
 
     def _delete(self, patience: float) -> None:
-        started = Stopwatch()
+        started, timing = Stopwatch(), Timing(self._cell.timeout, is_release=True)
         while True:
             try:
-                self._cell.request("DELETE", f"/v1/sessions/{self.id}", None, {"Lockservice-Session": self.id})
+                self._cell.request("DELETE", f"/v1/sessions/{self.id}", None, {"Lockservice-Session": self.id}, timing)
                 break
             except Error as error:
                 is_gone = isinstance(error, SessionExpired) or isinstance(error.__cause__, SessionExpired)
-                if is_gone or started.elapsed() >= patience:
+                if is_gone or self._cell.is_stopped or started.elapsed() >= patience:
                     break
                 log.warning("session %s is not closed yet, so the client tries again: %s", self.id, error)
-                time.sleep(backoff(6))
+                pause(backoff(6), lambda: self._cell.is_stopped)
         _open.discard(self)
         self._deleted.set()
 

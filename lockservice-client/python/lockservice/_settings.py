@@ -7,6 +7,7 @@ import re
 import ssl
 from collections.abc import Sequence
 from contextlib import suppress
+from copy import copy
 from pathlib import Path
 from typing import NamedTuple, Optional, Union
 
@@ -74,6 +75,12 @@ class Identity:
         self._tls: tuple[ssl.SSLContext, list[bytes]] | None = None
         self._token_file = token_file
         self._token = self._read_token() if token_file else token and _checked(token, "the token")
+
+    def anonymous(self) -> Identity:
+        """Trusts the same authority, and has no credentials."""
+        other = copy(self)
+        other._certificate = other._token = other._token_file = other._tls = None
+        return other
 
     def _read_token(self) -> str:
         text = Path(self._token_file or "").read_text(encoding="utf-8-sig", errors="replace")

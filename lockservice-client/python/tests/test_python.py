@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import os
+import signal
+import socket
 import subprocess
 import sys
 import threading
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from unittest.mock import patch
 
 import lockservice
 
@@ -173,6 +177,69 @@ class PythonTest(CellTest):
             self.assertIsNotNone(self.client.leader(self.name))
             child.communicate("\n")
         self.assertIsNone(self.client.leader(self.name))
+
+    def test_a_signal_handler_closes_on_the_thread_of_the_work(self) -> None:
+        client = lockservice.Client(lease=600, timeout=3600)
+        self.addCleanup(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, lambda *_: client.close()))
+        with client, client.session() as session, client.lock(self.name) as held:
+            for _ in range(2):
+                signal.raise_signal(signal.SIGTERM)
+            self.assertTrue(held.wait_lost() and session.wait_lost())
+            client.write(self.name + "-file", "last", sequencer=held.sequencer)
+            session.request("PUT", f"/v1/files{self.name}-own?ephemeral=true", b"")
+            self.assertRaises(lockservice.Closed, client.lock(self.name + "-new").acquire)
+        self.assertIsNone(self.client.leader(self.name))
+        self.assertRaises(lockservice.Closed, client.read, self.name + "-file")
+
+    def test_each_of_two_closes_waits_for_the_work(self) -> None:
+        with ThreadPoolExecutor(2) as threads, self.client.lock(self.name) as held:
+            closes = [threads.submit(self.client.close) for _ in range(2)]
+            held.wait_lost()
+            self.client.write(self.name + "-file", "last", sequencer=held.sequencer)
+            self.assertFalse(any(each.done() for each in closes))
+
+    def test_a_cancellation_ends_a_candidacy_that_retries_even_if_the_clean_up_fails(self) -> None:
+        terms: list[int] = []
+
+        async def lead(held: lockservice.Lock) -> None:
+            terms.append(held.token)
+            if len(terms) == 1:
+                await asyncio.wait_for(held.lost(), 0.01)
+            if len(terms) == 2 and (task := asyncio.current_task()):
+                task.cancel()
+                try:
+                    await held.lost()
+                finally:
+                    raise KeyError
+
+        with self.assertLogs("lockservice"), self.assertRaises(KeyError):
+            asyncio.run(self.client.elect(self.name, lead, retry_on_error=True))
+        self.assertIsNone(self.client.leader(self.name))
+
+    def test_a_close_ends_the_pause_between_two_terms(self) -> None:
+        with ThreadPoolExecutor(1) as threads, patch("lockservice._election._FIRST_PAUSE_SECONDS", 3600):
+            with self.assertLogs("lockservice", "WARNING") as logs:
+                election = threads.submit(self.client.elect, self.name, lambda _: 1 / 0, retry_on_error=True)
+                while self.client.leader(self.name) or not logs.output:
+                    self.assertFalse(election.done())
+            self.client.close()
+            election.result()
+
+    def test_many_short_waits_end_although_the_cell_is_silent(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as silent, ThreadPoolExecutor(50) as threads:
+            client = lockservice.Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=3600)
+            with client:
+                for each in [threads.submit(client.lock(self.name, wait=0).acquire) for _ in range(50)]:
+                    self.assertIsInstance(each.exception(60), lockservice.Unavailable)
+
+    def test_a_dropped_client_stops_following_the_replicas(self) -> None:
+        earlier, client = set(threading.enumerate()), lockservice.Client(timeout=60)
+        client.leader(self.name)
+        (follower,) = [each for each in set(threading.enumerate()) - earlier if each.name == "lockservice-discovery"]
+        del client
+        while follower.is_alive():
+            gc.collect()
+            follower.join(0.1)
 
     def test_a_timeout_may_be_endless(self) -> None:
         with lockservice.Client(timeout=float("inf")) as client, client.lock(self.name, note="me"):

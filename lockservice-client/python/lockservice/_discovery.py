@@ -1,0 +1,56 @@
+"""Keeps the list of the cell's replicas up to date."""
+
+from __future__ import annotations
+
+import os
+import threading
+import weakref
+from contextlib import suppress
+from urllib.parse import quote
+
+from ._call import Timing
+from ._cell import Cell
+from ._clock import pause, spread
+from ._errors import Error
+
+_POLL_SECONDS = 20
+
+# A program that ends sooner never asks.
+_PAUSE_SECONDS = 1
+
+# An older cell has no list.
+_REFUSED_SECONDS = 60
+
+
+class Discovery:
+    """Ends with the client's calls, or when the program has dropped `owner` without a close."""
+
+    def __init__(self, cell: Cell, owner: object) -> None:
+        self._cell = cell
+        self._owner = weakref.ref(owner)
+        self._by_process: dict[int, threading.Thread] = {}
+
+    def start(self) -> None:
+        """Starts one thread in each process."""
+        if os.getpid() not in self._by_process:
+            thread = threading.Thread(target=self._follow, name="lockservice-discovery", daemon=True)
+            if self._by_process.setdefault(os.getpid(), thread) is thread:
+                # Some versions of Python start no thread while they exit.
+                with suppress(RuntimeError):
+                    thread.start()
+
+    def _is_over(self) -> bool:
+        return self._cell.refuses_calls or self._owner() is None
+
+    def _follow(self) -> None:
+        cell, query, seconds = self._cell, "", float(_PAUSE_SECONDS)
+        while not pause(seconds, self._is_over):
+            timing = Timing(cell.timeout, _POLL_SECONDS, is_poll=True) if query else None
+            try:
+                page = cell.request("GET", f"/v1/cell/replicas{query}", None, None, timing, self._is_over).json()
+                cell.replicas.members.update(page["replicas"])
+                query, seconds = f"?known={quote(page['tag'])}&waitMs={_POLL_SECONDS * 1000}", 0.1
+            except (Error, ValueError, KeyError) as error:
+                query, seconds = "", spread() + (_PAUSE_SECONDS if cell.is_temporary(error) else _REFUSED_SECONDS)
+        if self._owner() is None:
+            cell.stop()

@@ -1,0 +1,64 @@
+"""The addresses that a client may use: the given ones, and listed ones at which its own cell has answered."""
+
+from __future__ import annotations
+
+import http.client
+import math
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import closing, suppress
+from typing import Any
+
+from ._connections import Attempt, Connections
+from ._own_cell import OwnCell
+from ._settings import Address, Identity
+
+_CHECK_SECONDS = 5
+_CHECK_PAUSE_SECONDS = 1
+
+
+class Members:
+    """It needs no mutex, which a fork could leave locked."""
+
+    def __init__(self, addresses: list[Address], identity: Identity, own: OwnCell) -> None:
+        # The addresses in the cell's last list, and when each may be checked next.
+        self.listed: dict[Address, float] = {}
+        self._given = [Connections(each, identity) for each in addresses]
+        self._learnt: dict[Address, Connections] = {}
+        self._identity, self._anonymous, self._own = identity, identity.anonymous(), own
+
+    def usable(self) -> list[Connections]:
+        return [*self._given, *self._learnt.copy().values()]
+
+    def update(self, replicas: list[Any]) -> None:
+        """Takes the cell's list. Each address gets the scheme of the given ones."""
+        tls = self._given[0].address.tls
+        self.listed = {Address(tls, each["host"].strip("[]"), each["http"]): -math.inf for each in replicas}
+        for gone in self._learnt.copy().keys() - self.listed.keys():
+            self._learnt.pop(gone).close()
+        self._tell_own_cell()
+
+    def check_new(self, is_over: Callable[[], bool]) -> None:
+        """Asks each new address for its cell, in the background."""
+        listed, now = self.listed, time.monotonic()
+        for address in listed.keys() - {each.address for each in self.usable()}:
+            if self._own.id and listed[address] <= now:
+                listed[address] = now + _CHECK_SECONDS
+                steps = self._check(address, listed, is_over)
+                # Some versions of Python start no thread while they exit.
+                with suppress(RuntimeError):
+                    threading.Thread(target=list, args=(steps,), name="lockservice-check", daemon=True).start()
+
+    def _check(self, address: Address, listed: dict[Address, float], is_over: Callable[[], bool]) -> Iterator[None]:
+        attempt = Attempt(_CHECK_SECONDS, 0, 0, is_over)
+        line = Connections(address, self._anonymous)
+        with suppress(OSError, ValueError, http.client.HTTPException), closing(line):
+            status, headers, _ = yield from line.exchange(attempt, "GET", "/health/live", None, {})
+            if status == 200 and headers["Lockservice-Cell-Id"] == self._own.id and address in self.listed:
+                self._learnt.setdefault(address, Connections(address, self._identity))
+                self._tell_own_cell()
+        listed[address] = time.monotonic() + _CHECK_PAUSE_SECONDS
+
+    def _tell_own_cell(self) -> None:
+        self._own.addresses = {each.address for each in self.usable()}
