@@ -28,7 +28,9 @@ const (
 // slow line only costs its own time. docs/reference/failover.md has the rules.
 type call struct {
 	Request
-	cell     *cell
+	cell *cell
+	// allowed ends when Close ends this call.
+	allowed  context.Context
 	template *http.Request
 	started  time.Time
 	// hold is how long an attempt may take even on a quick line.
@@ -56,8 +58,13 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true}
 	k.notBefore, k.open = map[*replica]time.Duration{}, map[*attempt]bool{}
 	k.ended, k.over = make(chan *attempt), make(chan struct{})
-	current := c.current.Load()
-	k.order = append(append(k.order, c.replicas[current:]...), c.replicas[:current]...)
+	if k.allowed = c.serving; r.isRelease {
+		k.allowed = c.sending
+	}
+	if k.allowed.Err() != nil {
+		return nil, ErrClosed
+	}
+	k.order = c.members.from(c.current.Load())
 	k.isWrite = template.Method != "GET" && template.Method != "HEAD" && !r.isKeepAlive
 	k.mayBeDone = k.isWrite && template.Header.Get("Idempotency-Key") != ""
 	if k.isWrite && !k.mayBeDone {
@@ -69,9 +76,11 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	}
 	k.plan(ctx)
 	if r.Wait == 0 && !r.isKeepAlive {
-		if !c.calls.take(ctx, k.deadline) {
-			k.last = fmt.Errorf("%d earlier calls have taken all the time of this one", mostAtOnce)
-			return nil, k.failure(ctx)
+		for !c.calls.take(ctx, k.left()) {
+			if k.isOver(ctx) {
+				k.last = fmt.Errorf("%d earlier calls have taken all the time of this one", mostAtOnce)
+				return nil, k.failure(ctx)
+			}
 		}
 		defer c.calls.giveBack()
 	}
@@ -94,9 +103,17 @@ func (k *call) plan(ctx context.Context) {
 	}
 }
 
+func (k *call) left() time.Duration {
+	return k.cell.within(k.limit, k.deadline-since(k.started))
+}
+
+func (k *call) isOver(ctx context.Context) bool {
+	return k.left() <= 0 || ctx.Err() != nil || k.allowed.Err() != nil
+}
+
 func (k *call) run(ctx context.Context) (*Response, error) {
 	defer close(k.over)
-	for since(k.started) < k.deadline && (k.asks || len(k.open) > 0) && ctx.Err() == nil {
+	for (k.asks || len(k.open) > 0) && !k.isOver(ctx) {
 		until := k.deadline
 		if k.asks && since(k.started) >= k.due {
 			k.ask()
@@ -104,10 +121,12 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 		if k.asks {
 			until = shorter(until, k.due)
 		}
-		timer := time.NewTimer(until - since(k.started))
+		timer := time.NewTimer(shorter(until-since(k.started), k.left()))
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
+			timer.Stop()
+		case <-k.allowed.Done():
 			timer.Stop()
 		case a := <-k.ended:
 			timer.Stop()
@@ -129,7 +148,20 @@ func (k *call) withdraw(all bool) {
 	}
 }
 
+// lookFurther follows an attempt that has failed or is late, because the replicas may have been replaced.
+func (k *call) lookFurther() {
+	k.cell.members.checkNew()
+	for _, each := range k.cell.members.from(nil) {
+		if !hasAddress(k.order, each.address) {
+			k.order = append([]*replica{each}, k.order...)
+		}
+	}
+}
+
 func (k *call) ask() {
+	if len(k.open) > 0 || k.failures > 0 {
+		k.lookFurther()
+	}
 	now := since(k.started)
 	for a := range k.open {
 		if progress := a.progress.Load(); progress != nil && since(*progress) < k.again {
@@ -189,7 +221,7 @@ func (k *call) start(at *replica, isRepeated bool) {
 		// A firewall may have dropped all connections.
 		at.transport.CloseIdleConnections()
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	ctx, cancel := context.WithTimeout(k.allowed, limit)
 	request := k.template.Clone(context.WithValue(ctx, attemptContext{}, ctx))
 	// A replica without a leader must say so before the call ends.
 	serverMs := longer(time.Millisecond, shorter(shorter(left, k.timeout)*3/4, time.Minute)).Milliseconds()
@@ -231,6 +263,9 @@ func (k *call) isFinal(a *attempt) bool {
 		k.mayBeDone = k.mayBeDone || k.isWrite
 	default:
 		k.cell.served(a.replica, k.started)
+		if k.isWrite {
+			stamp(&k.cell.lastWrite)
+		}
 		// A wait that a change has ended says nothing about the line.
 		if took := since(a.started) - k.Wait; took >= 0 {
 			k.cell.roundTrip.Store(int64(took))
@@ -276,6 +311,8 @@ func (k *call) failure(ctx context.Context) error {
 	}
 	last := k.last
 	switch {
+	case k.allowed.Err() != nil:
+		last = ErrClosed
 	case ctx.Err() != nil:
 		last = ctx.Err()
 	case k.refusal != nil:
@@ -288,7 +325,7 @@ func (k *call) failure(ctx context.Context) error {
 		unknown.Key = k.template.Header.Get("Idempotency-Key")
 		return unknown
 	}
-	if last == k.refusal || errors.Is(last, errUnauthenticated) {
+	if last == k.refusal || last == ErrClosed || errors.Is(last, errUnauthenticated) {
 		return last
 	}
 	return ErrUnavailable.because(last)

@@ -31,6 +31,10 @@ type Request struct {
 	isKeepAlive bool
 	// isUrgent says that the last keep-alive was late.
 	isUrgent bool
+	// A release goes on when Close has ended all other calls.
+	isRelease bool
+	// limit is that of the wait to which the request belongs, if it has one.
+	limit time.Time
 }
 
 // A Response is a reply of the cell.
@@ -47,6 +51,9 @@ func (r *Response) JSON(result any) error {
 
 // More requests wait for their turn, so that load causes no handshakes.
 const mostAtOnce = 32
+
+// brief is how long a caller who has no time left still waits for an answer, on a quick line.
+const brief = 1800 * time.Millisecond
 
 // turns has an element for each request that is under way.
 type turns chan struct{}
@@ -69,15 +76,19 @@ func (t turns) giveBack() {
 
 // cell has what all calls of a client share.
 type cell struct {
-	options  Options
-	replicas []*replica
-	own      *ownCell
+	options Options
+	members *members
+	own     *ownCell
+	// Close first ends serving, and with it all calls but the releases. Then it ends sending.
+	serving, sending         context.Context
+	stopServing, stopSending context.CancelFunc
 	// Keep-alives never wait behind calls.
 	calls, keepAlives turns
 	// current is the replica at which a call begins, and roundTrip how long the last answer took.
-	current     atomic.Int32
+	current     atomic.Pointer[replica]
 	roundTrip   atomic.Int64
 	wasAccepted atomic.Bool
+	lastWrite   atomic.Pointer[time.Time]
 	lastToken   atomic.Pointer[string]
 	lastTLS     atomic.Pointer[tls.Config]
 }
@@ -86,42 +97,62 @@ func newCell(options Options) *cell {
 	c := &cell{options: options, own: newOwnCell(options)}
 	c.calls, c.keepAlives = make(turns, mostAtOnce), make(turns, mostAtOnce)
 	c.lastToken.Store(&options.Token)
-	for index := range options.Cell {
-		c.replicas = append(c.replicas, newReplica(c, index))
-	}
+	c.sending, c.stopSending = context.WithCancel(context.Background())
+	c.serving, c.stopServing = context.WithCancel(c.sending)
+	c.members = newMembers(c)
+	c.current.Store(c.members.usable[0])
+	stamp(&c.lastWrite)
 	return c
 }
 
 // served keeps the client with a replica that answers other calls, because a move costs connections.
 func (c *cell) served(by *replica, callBegan time.Time) {
-	c.wasAccepted.Store(true)
-	if c.replicas[c.current.Load()].heard.Load().Before(callBegan) {
-		c.current.Store(by.index)
+	if !c.wasAccepted.Swap(true) && !c.options.NoDiscovery {
+		go c.members.follow()
+	}
+	if c.current.Load().heard.Load().Before(callBegan) {
+		c.current.Store(by)
 	}
 }
 
 func (c *cell) failed(at *replica) {
 	c.own.missed(at.address)
-	c.current.CompareAndSwap(at.index, (at.index+1)%int32(len(c.replicas)))
+	if order := c.members.from(at); len(order) > 1 {
+		c.current.CompareAndSwap(at, order[1])
+	}
 }
 
-func (c *cell) closeIdle() {
-	for _, each := range c.replicas {
+func (c *cell) stop() {
+	c.stopSending()
+	for _, each := range c.members.from(nil) {
 		each.transport.CloseIdleConnections()
 	}
 }
 
-// isTemporary says whether a program that can wait should try again.
+// isTemporary says whether a program that can wait should try again, after this error or one that it wraps.
 func (c *cell) isTemporary(err error) bool {
-	var failed *Error
-	if !errors.As(err, &failed) {
-		return false
+	for _, code := range []string{
+		"unavailable", "outcome-unknown", "session-expired", "lock-lost", "sequencer-invalid", "quota-exceeded",
+		"storage-full",
+	} {
+		if errors.Is(err, &Error{Code: code}) {
+			return true
+		}
 	}
-	switch failed.Code {
-	case "unavailable", "outcome-unknown", "session-expired", "quota-exceeded", "storage-full":
-		return true
+	return errors.Is(err, errUnauthenticated) && c.wasAccepted.Load()
+}
+
+// answerTime is how long an answer may take before a wait calls the cell unavailable.
+func (c *cell) answerTime() time.Duration {
+	return longer(brief, 3*time.Duration(c.roundTrip.Load()))
+}
+
+// within cuts a time short for a wait with this limit, if any. A cell that answers writes is only busy or far away.
+func (c *cell) within(limit time.Time, left time.Duration) time.Duration {
+	if limit.IsZero() {
+		return left
 	}
-	return failed.Is(errUnauthenticated) && c.wasAccepted.Load()
+	return shorter(left, c.answerTime()-shorter(since(limit), since(*c.lastWrite.Load())))
 }
 
 // prepare encodes the body, and returns a request for any replica.

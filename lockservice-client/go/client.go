@@ -12,20 +12,26 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // A Client is the way to a cell, for any number of goroutines.
 type Client struct {
 	cell *cell
-	ctx  context.Context
-	stop context.CancelFunc
+	// ctx ends when Close begins.
+	ctx     context.Context
+	stop    context.CancelFunc
+	closing sync.Once
 	// sessions has each *Session that the cell may still have.
 	sessions sync.Map
 	// waiting counts the sessions outside a queue whose keep-alive waits at the cell.
 	waiting atomic.Int32
+	// inUse is collected with the client. That cannot have a finalizer itself, because its sessions point to it.
+	inUse *struct{ *members }
 }
 
 // New checks the options. The client connects at its first call.
@@ -35,14 +41,13 @@ func New(options Options) (*Client, error) {
 	}
 	c := &Client{cell: newCell(options)}
 	c.ctx, c.stop = context.WithCancel(context.Background())
+	c.inUse = &struct{ *members }{c.cell.members}
+	runtime.SetFinalizer(c.inUse, func(dropped *struct{ *members }) { dropped.stopFollowing() })
 	return c, nil
 }
 
 // Do sends any request of the HTTP API, with retries.
 func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
-	if c.ctx.Err() != nil {
-		return nil, ErrClosed
-	}
 	response, err := c.cell.do(ctx, r)
 	if err != nil {
 		return nil, err
@@ -52,36 +57,62 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 
 // Close ends all locks, candidacies, registrations and watches, and waits for that up to the timeout.
 //
-// The work of WithLock or Elect is told as at a loss, and keeps its lock until it returns. So it must not wait for
-// Close. A lock from Lock or TryLock is released at once, so stop its work first.
-func (c *Client) Close() error {
+// The work of WithLock or Elect is told as at a loss. It keeps its lock, and can read and write with another context,
+// until it returns. So it must not wait for Close. Close does not wait for the work under a lock from Lock or TryLock,
+// so stop that first.
+func (c *Client) Close() (err error) {
+	c.closing.Do(func() { err = c.close() })
+	return err
+}
+
+func (c *Client) close() error {
+	defer c.cell.stop()
+	started, timeout := time.Now(), c.cell.options.Timeout
 	c.stop()
-	defer c.cell.closeIdle()
-	var open []*Session
-	c.sessions.Range(func(each, _ any) bool {
-		s := each.(*Session)
-		open = append(open, s)
-		s.mutex.Lock()
-		defer s.mutex.Unlock()
-		if !s.hasWork {
-			s.abandon()
-		}
-		return true
-	})
-	ctx, cancel := context.WithTimeout(context.Background(), c.cell.options.Timeout)
-	defer cancel()
-	for _, s := range open {
-		select {
-		case <-s.deleted:
-		case <-ctx.Done():
-			// If the work does not stop, the lease runs out.
-			for _, each := range open {
-				each.stopKeeping()
-			}
-			return ErrOutcomeUnknown.because(fmt.Errorf("session %s is not closed yet", s.ID))
+	for _, waiterOrInstance := range c.sessionsThat(func(s *Session) bool { return !s.isReliedOn }) {
+		waiterOrInstance.abandon()
+	}
+	working := c.sessionsThat(func(s *Session) bool { return s.hasWork })
+	awaitAll(working, timeout, func(s *Session) chan struct{} { return s.abandoned })
+
+	c.cell.stopServing()
+	// If the work has not stopped, its lease runs out.
+	idle := c.sessionsThat(func(s *Session) bool { return !s.hasWork })
+	for _, each := range idle {
+		each.abandon()
+	}
+	awaitAll(idle, longer(brief, timeout-since(started)), func(s *Session) chan struct{} { return s.deleted })
+	for _, each := range append(working, idle...) {
+		if !each.isDeleted() {
+			return ErrOutcomeUnknown.because(fmt.Errorf("session %s stays until its lease ends", each.ID))
 		}
 	}
 	return nil
+}
+
+func (c *Client) sessionsThat(match func(*Session) bool) (found []*Session) {
+	c.sessions.Range(func(each, _ any) bool {
+		s := each.(*Session)
+		s.mutex.Lock()
+		defer s.mutex.Unlock()
+		if match(s) {
+			found = append(found, s)
+		}
+		return true
+	})
+	return found
+}
+
+func awaitAll(sessions []*Session, limit time.Duration, event func(*Session) chan struct{}) {
+	timer := time.NewTimer(limit)
+	defer timer.Stop()
+	for _, each := range sessions {
+		select {
+		case <-event(each):
+		case <-timer.C:
+			return
+		}
+	}
 }
 
 func escape(text string) string {

@@ -70,6 +70,9 @@ func (e *Error) because(cause error) *Error {
 func withoutEffect(err error) error {
 	var failed *Error
 	if errors.As(err, &failed) && failed.Is(ErrOutcomeUnknown) {
+		if failed.cause == ErrClosed {
+			return ErrClosed
+		}
 		return ErrUnavailable.because(failed.cause)
 	}
 	return err

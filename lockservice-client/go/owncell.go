@@ -21,6 +21,8 @@ type ownCell struct {
 	options Options
 	mutex   sync.Mutex
 	id      string
+	// addresses are all that the client may use.
+	addresses []string
 	// homes is where the own cell has answered, and neighbours has the ids of cells that have run beside it.
 	homes, neighbours map[string]bool
 	search            *search
@@ -36,13 +38,28 @@ type search struct {
 }
 
 func newOwnCell(options Options) *ownCell {
-	o := &ownCell{options: options}
+	o := &ownCell{options: options, addresses: options.Cell}
 	o.belongTo(options.CellID)
 	return o
 }
 
 func (o *ownCell) belongTo(id string) {
 	o.id, o.homes, o.neighbours, o.search = id, map[string]bool{}, map[string]bool{}, nil
+}
+
+func (o *ownCell) has(id string) bool {
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	return id != "" && id == o.id
+}
+
+func (o *ownCell) searchAt(replicas []*replica) {
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	o.addresses = nil
+	for _, each := range replicas {
+		o.addresses = append(o.addresses, each.address)
+	}
 }
 
 // name adds the id to a request.
@@ -130,7 +147,7 @@ func (o *ownCell) metOther(address, other string) {
 
 func (o *ownCell) isReplacedBy(other, address string) bool {
 	count, allRefuse, searched := 0, true, longSearch
-	for _, each := range o.options.Cell {
+	for _, each := range o.addresses {
 		id, refuses := o.search.others[each]
 		if refuses && id == other {
 			count++
@@ -138,7 +155,7 @@ func (o *ownCell) isReplacedBy(other, address string) bool {
 		allRefuse = allRefuse && refuses
 		searched = shorter(searched, o.search.missedAfter[each])
 	}
-	hasMost := 2*count > len(o.options.Cell)
+	hasMost := 2*count > len(o.addresses)
 	if o.neighbours[other] && !hasMost || allRefuse && o.search.refusals < refusalsOfProxies {
 		return false
 	}

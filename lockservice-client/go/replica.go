@@ -18,7 +18,6 @@ import (
 // A replica has the connections to one address.
 type replica struct {
 	cell      *cell
-	index     int32
 	address   string
 	transport *http.Transport
 	dials     turns
@@ -47,8 +46,8 @@ func stamp(moment *atomic.Pointer[time.Time]) {
 	moment.Store(&now)
 }
 
-func newReplica(c *cell, index int) *replica {
-	r := &replica{cell: c, index: int32(index), address: c.options.Cell[index], dials: make(turns, mostAtOnce)}
+func newReplica(c *cell, address string) *replica {
+	r := &replica{cell: c, address: address, dials: make(turns, mostAtOnce)}
 	r.transport = &http.Transport{
 		DialContext:         r.dial,
 		DialTLSContext:      r.dial,
@@ -76,7 +75,7 @@ func (r *replica) dial(ctx context.Context, network, address string) (net.Conn, 
 	deadline, _ := asker.Deadline()
 	dialer := &net.Dialer{Deadline: deadline}
 	if !strings.HasPrefix(r.address, "https") {
-		return dialer.Dial(network, address)
+		return dialer.DialContext(r.cell.sending, network, address)
 	}
 	// Each connection reads the files again, so that it has a renewed certificate.
 	config, err := r.cell.options.tls()
@@ -86,7 +85,7 @@ func (r *replica) dial(ctx context.Context, network, address string) (net.Conn, 
 		// The files may not match while somebody replaces them, but these have never worked.
 		return nil, err
 	}
-	return (&tls.Dialer{NetDialer: dialer, Config: r.withSession(config)}).Dial(network, address)
+	return (&tls.Dialer{NetDialer: dialer, Config: r.withSession(config)}).DialContext(r.cell.sending, network, address)
 }
 
 // withSession resumes only a TLS session that was made with the same certificates.

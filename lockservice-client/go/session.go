@@ -30,15 +30,15 @@ type Session struct {
 
 	client *Client
 	// kept ends with the keep-alives. ctx also ends with the client, which tells the work to stop.
-	kept, ctx        context.Context
-	end, stopKeeping context.CancelFunc
-	hasEnded         atomic.Bool
-	isQueued         atomic.Bool
-	queued           chan struct{}
-	renewed          chan struct{}
-	granted          chan struct{}
-	closing          sync.Once
-	deleted          chan struct{}
+	kept, ctx          context.Context
+	end                context.CancelFunc
+	hasEnded           atomic.Bool
+	isQueued           atomic.Bool
+	queued             chan struct{}
+	renewed            chan struct{}
+	granted            chan struct{}
+	closing            sync.Once
+	abandoned, deleted chan struct{}
 
 	mutex   sync.Mutex
 	sent    time.Time
@@ -49,6 +49,8 @@ type Session struct {
 	hasWork bool
 	// loss is why it has ended, unless the program has closed it.
 	loss string
+	// logLoss is replaced by a leader, which has its own line.
+	logLoss func(why string)
 }
 
 type keptAlive struct {
@@ -61,11 +63,11 @@ type keptAlive struct {
 
 // Session opens a session for requests of your own, such as for ephemeral files.
 func (c *Client) Session(ctx context.Context) (*Session, error) {
-	s, err := c.open(ctx, c.cell.options.Name)
+	s, err := c.open(ctx, c.cell.options.Name, time.Time{})
 	if err != nil {
 		return nil, err
 	}
-	if err := s.rely(ctx, false); err != nil {
+	if err := s.rely(ctx, false, time.Time{}); err != nil {
 		s.abandon()
 		return nil, err
 	}
@@ -73,15 +75,18 @@ func (c *Client) Session(ctx context.Context) (*Session, error) {
 }
 
 // open does not cancel its request with the context, because nobody could then close the session that it opens.
-func (c *Client) open(ctx context.Context, name string) (*Session, error) {
+func (c *Client) open(ctx context.Context, name string, limit time.Time) (*Session, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
+	}
+	if c.ctx.Err() != nil {
+		return nil, ErrClosed
 	}
 	var s *Session
 	opened := make(chan error)
 	go func() {
 		var err error
-		s, err = c.openInCell(name)
+		s, err = c.openInCell(name, limit)
 		select {
 		case opened <- err:
 		case <-ctx.Done():
@@ -98,7 +103,7 @@ func (c *Client) open(ctx context.Context, name string) (*Session, error) {
 	}
 }
 
-func (c *Client) openInCell(name string) (*Session, error) {
+func (c *Client) openInCell(name string, limit time.Time) (*Session, error) {
 	lease := c.cell.options.Lease
 	header := http.Header{}
 	if host, _ := os.Hostname(); tokenForm.MatchString(host) {
@@ -106,20 +111,21 @@ func (c *Client) openInCell(name string) (*Session, error) {
 	}
 	sent := time.Now()
 	fields := map[string]any{"client": cut(name, 128), "leaseMs": lease.Milliseconds()}
-	request := Request{Method: "POST", Path: "/v1/sessions", Body: fields, Header: header}
+	request := Request{Method: "POST", Path: "/v1/sessions", Body: fields, Header: header, limit: limit}
 	opened, err := decode[struct{ Session string }](c.Do(context.Background(), request))
 	if err != nil {
 		return nil, withoutEffect(err)
 	}
-	s := &Session{ID: opened.Session, client: c, deleted: make(chan struct{})}
+	s := &Session{ID: opened.Session, client: c, abandoned: make(chan struct{}), deleted: make(chan struct{})}
 	s.renewed, s.granted, s.queued = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
-	s.kept, s.stopKeeping = context.WithCancel(context.Background())
+	kept, stopKeeping := context.WithCancel(c.cell.serving)
 	told, tell := context.WithCancel(c.ctx)
-	s.ctx, s.end = told, func() {
+	s.kept, s.ctx, s.end = kept, told, func() {
 		s.hasEnded.Store(true)
-		s.stopKeeping()
+		stopKeeping()
 		tell()
 	}
+	s.logLoss = func(why string) { c.cell.options.Logf("lockservice: session %s is lost: %s", s.ID, why) }
 	s.trust(sent, lease.Milliseconds())
 	c.sessions.Store(s, nil)
 	if c.ctx.Err() != nil {
@@ -150,7 +156,7 @@ func (s *Session) trust(sent time.Time, leaseMs int64) {
 func (s *Session) left() time.Duration {
 	left := s.trusted - since(s.sent)
 	if left <= 0 && s.isReliedOn {
-		s.lose("its lease may have run out")
+		s.lose("the client could not renew its lease in time")
 	}
 	return longer(0, left)
 }
@@ -176,8 +182,8 @@ func (s *Session) Context() context.Context {
 }
 
 // rely waits until the lease is certain. It may have run out while a reply was on its way.
-func (s *Session) rely(ctx context.Context, hasWork bool) error {
-	timer := time.NewTimer(s.client.cell.options.Timeout)
+func (s *Session) rely(ctx context.Context, hasWork bool, limit time.Time) error {
+	timer := time.NewTimer(s.client.cell.within(limit, s.client.cell.options.Timeout))
 	defer timer.Stop()
 	for s.Remaining() == 0 {
 		select {
@@ -193,7 +199,7 @@ func (s *Session) rely(ctx context.Context, hasWork bool) error {
 	s.mutex.Lock()
 	s.isReliedOn, s.hasWork = true, hasWork
 	s.mutex.Unlock()
-	if hasWork && s.client.ctx.Err() != nil {
+	if s.client.ctx.Err() != nil {
 		// Close may have released the lock.
 		return ErrClosed
 	}
@@ -208,7 +214,7 @@ func (s *Session) rely(ctx context.Context, hasWork bool) error {
 
 // Do is like [Client.Do], in this session.
 func (s *Session) Do(ctx context.Context, r Request) (*Response, error) {
-	if s.Remaining() == 0 && s.ctx.Err() != nil {
+	if s.lease(); s.hasEnded.Load() {
 		return nil, ErrSessionExpired
 	}
 	if r.Header = r.Header.Clone(); r.Header == nil {
@@ -237,7 +243,7 @@ func (s *Session) keepAlive() {
 			s.client.cell.keepAlives.giveBack()
 		}
 		if errors.Is(err, ErrSessionExpired) {
-			s.loseNow("the cell has ended it")
+			s.loseNow("the cell has ended the session")
 		}
 		if err != nil {
 			if failures++; !r.isPoll && s.kept.Err() == nil && failures <= 2 {
@@ -255,7 +261,7 @@ func (s *Session) keepAlive() {
 		for _, event := range kept.Events {
 			switch ack = event.Seq; event.Type {
 			case "lock-lost", "events-dropped":
-				s.loseNow("its lock was taken away")
+				s.loseNow("the lock was taken away")
 			case "lock-acquired":
 				notify(s.granted)
 			}
@@ -324,7 +330,7 @@ func (s *Session) lose(why string) {
 		s.loss = why
 		s.end()
 		// The program's function may be slow.
-		go s.client.cell.options.Logf("lockservice: session %s is lost: %s", s.ID, why)
+		go s.logLoss(why)
 	}
 }
 
@@ -338,6 +344,11 @@ func (s *Session) Close(ctx context.Context) error {
 	select {
 	case <-s.deleted:
 		return nil
+	case <-s.client.cell.sending.Done():
+		if s.isDeleted() {
+			return nil
+		}
+		return ErrClosed
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-timer.C:
@@ -345,20 +356,40 @@ func (s *Session) Close(ctx context.Context) error {
 	}
 }
 
+func (s *Session) isDeleted() bool {
+	select {
+	case <-s.deleted:
+		return true
+	default:
+		return false
+	}
+}
+
 // abandon closes the session in the background.
 func (s *Session) abandon() {
 	s.end()
-	s.closing.Do(func() { go s.delete() })
+	s.mutex.Lock()
+	s.hasWork = false
+	s.mutex.Unlock()
+	s.closing.Do(func() {
+		close(s.abandoned)
+		go s.delete()
+	})
 }
 
 func (s *Session) delete() {
 	defer s.client.sessions.Delete(s)
 	options := s.client.cell.options
 	r := Request{Method: "DELETE", Path: "/v1/sessions/" + s.ID, Header: http.Header{"Lockservice-Session": {s.ID}}}
-	for started := time.Now(); since(started) < options.Lease+grace; time.Sleep(backoff(6)) {
+	r.isRelease = true
+	sending := s.client.cell.sending
+	for started := time.Now(); since(started) < options.Lease+grace; sleep(sending, backoff(6)) {
 		_, err := s.client.cell.do(context.Background(), r)
 		if failed, ok := err.(*Error); !ok || failed.Is(ErrSessionExpired) || errors.Is(failed.cause, ErrSessionExpired) {
 			close(s.deleted)
+			return
+		}
+		if sending.Err() != nil {
 			return
 		}
 		options.Logf("lockservice: session %s is not closed yet, so the client tries again: %v", s.ID, err)

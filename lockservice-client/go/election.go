@@ -1,0 +1,129 @@
+package lockservice
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+const (
+	firstPause   = 500 * time.Millisecond
+	longestPause = 30 * time.Second
+	// After a leadership of this length, the pauses start short again.
+	steady = 10 * time.Second
+	// The cell never gets this field of the options.
+	retryField = "retryOnError"
+)
+
+// RetryOnError keeps a program a candidate if its work fails: it logs the error, hands over, pauses and queues again.
+// Only [Client.Elect] takes this option.
+func RetryOnError() LockOption {
+	return func(fields map[string]any) { fields[retryField] = true }
+}
+
+// Elect calls lead each time this program becomes the leader. The context of lead is cancelled when the lock may be
+// lost, and lead must then return soon.
+//
+// The candidacy ends with ctx, with [Client.Close], or if lead returns while it still leads. In the last case Elect
+// returns the result of lead. But after a temporary error of the client, or any error with [RetryOnError], the program
+// hands over, pauses and queues again.
+func (c *Client) Elect(
+	ctx context.Context, name string, lead func(context.Context, *Lock) error, options ...LockOption,
+) error {
+	fields := fieldsOf(options)
+	retries := fields[retryField] != nil
+	delete(fields, retryField)
+	wanted, cancel := either(ctx, c.ctx)
+	defer cancel()
+	for nextPause := firstPause; ; {
+		lock, err := c.acquire(ctx, name, fields, campaigns)
+		if err != nil {
+			return err
+		}
+		led, stillLed, err := c.serveTerm(ctx, name, lock, lead)
+		if led >= steady {
+			nextPause = firstPause
+		}
+		var pause time.Duration
+		switch {
+		case !stillLed:
+		case err == nil || ctx.Err() != nil:
+			return err
+		case c.cell.isTemporary(err):
+			pause = firstPause
+		case retries:
+			pause, nextPause = nextPause, shorter(2*nextPause, longestPause)
+		default:
+			return err
+		}
+		if err != nil && (stillLed || !errors.Is(err, context.Canceled)) {
+			c.cell.options.Logf("lockservice: the former leader of %s has failed: %v", name, err)
+		}
+		sleep(wanted, pause/2+upTo(pause/2))
+	}
+}
+
+// serveTerm runs the work and releases the lock. It logs the beginning and the end of the leadership, each once.
+func (c *Client) serveTerm(
+	ctx context.Context, name string, lock *Lock, lead func(context.Context, *Lock) error,
+) (led time.Duration, stillLed bool, err error) {
+	// The caller's context may have ended, and the next leader should not have to wait for the lease.
+	defer lock.Release(context.Background())
+	began, logf := time.Now(), c.cell.options.Logf
+	logf("lockservice: leads %s with token %d", name, lock.Token)
+	var logged sync.Once
+	logEnd := func(why string) { logged.Do(func() { logf("lockservice: no longer leads %s: %s", name, why) }) }
+	lock.session.mutex.Lock()
+	lock.session.logLoss = logEnd
+	lock.session.mutex.Unlock()
+
+	err = lock.run(ctx, lead)
+	switch stillLed = c.confirms(ctx, lock); {
+	case lock.loss() != "":
+		logEnd(lock.loss())
+	case c.ctx.Err() != nil:
+		logEnd("the client is closed")
+	case ctx.Err() != nil:
+		logEnd("the candidacy has ended")
+	case err != nil:
+		logEnd("the work has failed")
+	default:
+		logEnd("the work has returned")
+	}
+	return since(began), stillLed, err
+}
+
+// confirms asks the cell, because the work can learn of a loss first. Without an answer, the lease decides.
+func (c *Client) confirms(ctx context.Context, lock *Lock) bool {
+	if lock.Held() {
+		body := map[string]string{"sequencer": lock.Sequencer}
+		check := Request{Method: "POST", Path: "/v1/sequencers/check", Body: body, timeout: brief}
+		if grant, err := decode[struct{ Valid bool }](c.Do(ctx, check)); err == nil && !grant.Valid {
+			lock.session.loseNow("the lock was taken away")
+		}
+	}
+	return lock.Held()
+}
+
+// A Leader is the winner of an election.
+type Leader struct {
+	Client, Note string
+	Token        int64
+}
+
+// Leader says who leads an election now. It returns nil if nobody does.
+func (c *Client) Leader(ctx context.Context, name string) (*Leader, error) {
+	path, err := pathOf("locks", name)
+	if err != nil {
+		return nil, err
+	}
+	lock, err := decode[struct{ Holders []*Leader }](c.Do(ctx, Request{Method: "GET", Path: path + "?entries=1"}))
+	if len(lock.Holders) > 0 {
+		return lock.Holders[0], nil
+	}
+	if errors.Is(err, ErrNotFound) {
+		return nil, nil
+	}
+	return nil, err
+}

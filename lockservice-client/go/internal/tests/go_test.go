@@ -1,0 +1,82 @@
+// What only this client has. The tests need a cell, which the variables of lockctl name.
+package tests
+
+import (
+	"context"
+	"errors"
+	"net"
+	"testing"
+	"time"
+
+	"lockservice.invalid/lockservice"
+)
+
+var background = context.Background()
+
+func connect(t *testing.T, cell ...string) (client *lockservice.Client, name string) {
+	client, err := lockservice.New(lockservice.Options{Cell: cell, Lease: 10 * time.Minute, Timeout: time.Hour})
+	expect(t, err, nil)
+	t.Cleanup(func() { client.Close() })
+	return client, "/ls/local/go-tests/" + t.Name()
+}
+
+func expect(t *testing.T, err, wanted error) {
+	t.Helper()
+	if !errors.Is(err, wanted) {
+		t.Fatalf("got %v instead of %v", err, wanted)
+	}
+}
+
+func TestTwoClosesWaitForTheWork(t *testing.T) {
+	client, name := connect(t)
+	closes := make(chan error, 2)
+	expect(t, client.WithLock(background, name, func(ctx context.Context, lock *lockservice.Lock) error {
+		go func() { closes <- client.Close() }()
+		go func() { closes <- client.Close() }()
+		<-ctx.Done()
+		_, err := client.Write(background, name+"-file", nil, lockservice.FencedBy(lock.Sequencer))
+		if len(closes) > 0 {
+			t.Error("Close has returned before the work")
+		}
+		return err
+	}), nil)
+	expect(t, <-closes, nil)
+	expect(t, <-closes, nil)
+	_, err := client.Read(background, name+"-file")
+	expect(t, err, lockservice.ErrClosed)
+}
+
+func TestOnlyACandidateRetriesAndOnlyUntilItsContextEnds(t *testing.T) {
+	client, name := connect(t)
+	ctx, cancel := context.WithCancel(background)
+	defer cancel()
+	broken, terms := errors.New("broken"), 0
+	expect(t, client.Elect(ctx, name, func(context.Context, *lockservice.Lock) error {
+		if terms++; terms == 2 {
+			cancel()
+		}
+		return broken
+	}, lockservice.RetryOnError()), broken)
+	expect(t, ctx.Err(), context.Canceled)
+	if _, err := client.Lock(background, name, lockservice.RetryOnError()); err == nil {
+		t.Error("a lock has ignored the option")
+	}
+}
+
+func TestShortWaitsEndAlthoughTheCellIsSilent(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	expect(t, err, nil)
+	defer silent.Close()
+	client, name := connect(t, silent.Addr().String())
+	ctx, cancel := context.WithTimeout(background, 200*time.Millisecond)
+	defer cancel()
+	_, err = client.Lock(ctx, name)
+	expect(t, err, lockservice.ErrUnavailable)
+	expect(t, err, context.DeadlineExceeded)
+
+	ctx, cancel = context.WithTimeout(background, time.Minute)
+	defer cancel()
+	_, err = client.TryLock(ctx, name)
+	expect(t, err, lockservice.ErrUnavailable)
+	expect(t, ctx.Err(), nil)
+}
