@@ -46,6 +46,8 @@ class Call {
     #open = new Set();
     /** @type {[Attempt, Reply | Error][]} */
     #outcomes = [];
+    /** Each ends the check of a new address. @type {(() => void)[]} */
+    #checks = [];
     #woken = new AbortController();
     #asks = true;
     #failures = 0;
@@ -76,12 +78,21 @@ class Call {
         this.#order = cell.inOrder();
     }
 
-    async run() {
+    leftMs() {
+        return Math.min(this.#deadlineMs - this.#nowMs(), this.#options.leftMs?.() ?? Infinity);
+    }
+
+    run() {
+        // A connection that is being made keeps the program running, so the checks end with the call.
+        return this.#attempt().finally(() => this.#checks.forEach((end) => end()));
+    }
+
+    async #attempt() {
         const { signal, isBackground } = this.#options;
-        while (this.#nowMs() < this.#deadlineMs && (this.#asks || this.#open.size > 0) && !signal?.aborted) {
+        while (this.leftMs() > 0 && (this.#asks || this.#open.size > 0) && !signal?.aborted) {
             if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
             const untilMs = this.#asks ? Math.min(this.#dueMs, this.#deadlineMs) : this.#deadlineMs;
-            await pause(untilMs - this.#nowMs(), [signal, this.#woken.signal], isBackground);
+            await pause(Math.min(untilMs - this.#nowMs(), this.leftMs()), [signal, this.#woken.signal], isBackground);
             // After code that has blocked the event loop, timers run before the replies that have come meanwhile.
             if (this.#outcomes.length === 0) await new Promise(setImmediate);
             this.#woken = new AbortController();
@@ -96,7 +107,15 @@ class Call {
         throw this.#failure();
     }
 
+    /** An attempt has failed or is late, so the replicas may have been replaced. */
+    #lookFurther() {
+        const { members } = this.#cell;
+        this.#checks.push(...members.checkNew());
+        this.#order.unshift(...members.usable.filter((each) => !this.#order.includes(each)));
+    }
+
     #ask() {
+        if (this.#open.size > 0 || this.#failures > 0) this.#lookFurther();
         const nowMs = this.#nowMs();
         const { isKeepAlive, isUrgent, isPoll, timeoutMs } = this.#options;
         for (const attempt of this.#open) {
@@ -172,6 +191,7 @@ class Call {
             return this.#retry(attempt.replica, 0);
         }
         this.#cell.served(attempt.replica, this.#nowMs(), attempt.elapsed() - this.#options.waitMs);
+        if (this.#isWrite) this.#cell.sinceWriteMs = stopwatch();
         if (!refusal || !this.#isWrite || !OF_ONE_ATTEMPT.test(`${status} ${refusal.code}`)) return refusal ?? outcome;
         this.#refusal = refusal;
         return this.#stop();

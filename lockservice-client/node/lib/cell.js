@@ -2,9 +2,11 @@
 // The cell, as the rest of the client sees it.
 
 const { Call } = require('./call.js');
-const { hasCode } = require('./errors.js');
+const { anyOf, sharedController, stopwatch } = require('./clock.js');
+const { discover } = require('./discovery.js');
+const { closed, hasCode } = require('./errors.js');
+const { Members } = require('./members.js');
 const { OwnCell } = require('./own-cell.js');
-const { Replica } = require('./replica.js');
 const { Turns } = require('./turns.js');
 
 /**
@@ -14,8 +16,24 @@ const { Turns } = require('./turns.js');
  * @property {boolean} [isKeepAlive]
  * @property {boolean} [isUrgent] The last keep-alive was late.
  * @property {boolean} [isBackground] It does not keep the program running.
+ * @property {boolean} [isRelease] It goes on when a close has ended all other calls.
+ * @property {(() => number) | undefined} [leftMs] The time until the wait to which it belongs gives up.
  */
 /** @typedef {import('./index.d.ts').RequestOptions & Timing} Options */
+/** @typedef {import('./replica.js').Replica} Replica */
+
+/** How long a caller who has no time left still waits for an answer, on a quick line. */
+const BRIEF_MS = 1_800;
+
+const TEMPORARY = [
+    'unavailable',
+    'outcome-unknown',
+    'session-expired',
+    'lock-lost',
+    'sequencer-invalid',
+    'quota-exceeded',
+    'storage-full',
+];
 
 /** @param {string} route @param {string} name */
 function pathOf(route, name) {
@@ -26,40 +44,67 @@ function pathOf(route, name) {
 }
 
 class Cell {
-    #replicas;
+    #owner;
+    /** A close first ends all calls but the releases, and then those too. */
+    #refusing = sharedController();
+    #stopped = sharedController();
+    refusing = this.#refusing.signal;
+    stopped = this.#stopped.signal;
     #turns = new Turns();
     /** Keep-alives never wait behind calls. */
     keepAlives = new Turns();
     /** Where a call begins. */
-    #current = 0;
+    #current;
     /** How long the last answer took. */
     roundTripMs = 0;
+    sinceWriteMs = stopwatch();
     wasAccepted = false;
     /** How many sessions outside a queue have a keep-alive that waits at the cell. */
     waiting = 0;
 
-    /** @param {import('./settings.js').Settings} settings */
-    constructor(settings) {
+    /** @param {import('./settings.js').Settings} settings @param {WeakRef<object>} owner lives while the program uses the cell */
+    constructor(settings, owner) {
+        this.#owner = owner;
         this.settings = settings;
         this.own = new OwnCell(settings);
-        this.#replicas = settings.addresses.map((each) => new Replica(each, settings, this.own));
+        this.members = new Members(settings, this.own);
+        this.#current = this.members.usable[0];
     }
 
-    /** Whether a program that can wait should try again. @param {unknown} error */
+    /** Whether a program that can wait should try again, after this error or one of its causes. @param {unknown} error */
     isTemporary(error) {
-        const waits = ['unavailable', 'outcome-unknown', 'session-expired', 'quota-exceeded', 'storage-full'];
-        return hasCode(error, ...waits) || (hasCode(error, 'unauthenticated') && this.wasAccepted);
+        for (const seen = new Set(); error && !seen.has(error); error = Object(error).cause) {
+            if (hasCode(error, ...TEMPORARY) || (hasCode(error, 'unauthenticated') && this.wasAccepted)) return true;
+            seen.add(error);
+        }
+        return false;
+    }
+
+    /** How long an answer may take before a wait calls the cell unavailable. */
+    answerMs() {
+        return Math.max(BRIEF_MS, 3 * this.roundTripMs);
     }
 
     /** @param {string} method @param {string} path @param {Options} options @returns {Promise<import('./index.d.ts').Reply>} */
     async request(method, path, options) {
-        const call = new Call(this, { method, path, ...this.#encode(path, options) }, options);
-        if (options.waitMs || options.isKeepAlive) return call.run();
-        return this.#turns.run(this.settings.timeoutMs + 1, options, () => call.run());
+        const closing = options.isRelease ? this.stopped : this.refusing;
+        const { signal, unlink } = anyOf(options.signal, closing);
+        try {
+            signal.throwIfAborted();
+            const call = new Call(this, { method, path, ...this.#encode(path, options) }, { ...options, signal });
+            if (options.waitMs || options.isKeepAlive) return await call.run();
+            return await this.#turns.run(
+                () => call.leftMs(),
+                { ...options, signal },
+                () => call.run(),
+            );
+        } finally {
+            unlink();
+        }
     }
 
     inOrder() {
-        return [...this.#replicas.slice(this.#current), ...this.#replicas.slice(0, this.#current)];
+        return this.members.from(this.#current);
     }
 
     /**
@@ -67,15 +112,16 @@ class Cell {
      * @param {Replica} by @param {number} callMs @param {number} roundTripMs negative if a change has ended a wait
      */
     served(by, callMs, roundTripMs) {
+        if (!this.wasAccepted && this.settings.discoverReplicas) discover(this, this.#owner);
         this.wasAccepted = true;
-        if (this.#replicas[this.#current].silenceMs() >= callMs) this.#current = this.#replicas.indexOf(by);
+        if (this.#current.silenceMs() >= callMs) this.#current = by;
         if (roundTripMs >= 0) this.roundTripMs = roundTripMs;
     }
 
     /** @param {Replica} at */
     failed(at) {
         this.own.missed(at.address);
-        if (this.#replicas[this.#current] === at) this.#current = (this.#current + 1) % this.#replicas.length;
+        if (this.#current === at) this.#current = this.inOrder().find((each) => each !== at) ?? at;
     }
 
     /** Bad input must fail here, where no retry hides it. @param {string} path @param {Options} options */
@@ -96,9 +142,14 @@ class Cell {
         return { headers, body: bytes };
     }
 
-    closeIdle() {
-        this.#replicas.forEach((each) => each.closeIdle());
+    refuseCalls() {
+        this.#refusing.abort(closed());
+    }
+
+    stop() {
+        this.#stopped.abort(closed());
+        this.members.usable.forEach((each) => each.close());
     }
 }
 
-module.exports = { Cell, pathOf };
+module.exports = { BRIEF_MS, Cell, pathOf };

@@ -8,16 +8,18 @@ const { anyOf, backoffMs, pause, spreadMs } = require('./clock.js');
 const POLL_MS = 5_000;
 
 /**
- * Polls `path` until one of the signals aborts. Yields what `read` makes of its first page and of each page that tells of a change.
- * @template T @param {import('./cell.js').Cell} cell @param {{name: string, path: string}} what @param {(AbortSignal | undefined)[]} ends
+ * Polls `path` until the signal aborts or the client closes. Yields what `read` makes of its first page and of each page that tells of a change.
+ * @template T @param {import('./sessions.js').Sessions} sessions @param {{name: string, path: string}} what @param {AbortSignal | undefined} given
  * @param {(page: import('./index.d.ts').Reply, signal: AbortSignal) => Promise<T> | T} read
  */
-async function* changes(cell, { name, path }, ends, read) {
-    const { signal, unlink } = anyOf(...ends);
+async function* changes(sessions, { name, path }, given, read) {
+    sessions.closing.throwIfAborted();
+    const { signal, unlink } = anyOf(given, sessions.closing);
     const headers = { accept: 'application/json' };
     let seen;
     try {
         for (let query = '', data, failures = 0; !signal.aborted;) {
+            const { cell } = sessions;
             /** @type {T[]} */
             let current = [];
             try {

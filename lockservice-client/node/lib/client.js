@@ -1,13 +1,14 @@
 'use strict';
-// What programs call. Each lock and each registration has a session of its own, so that closing it undoes every
-// request, also one that arrives late.
+// What programs call.
 
-const { Cell, pathOf } = require('./cell.js');
+const { pathOf } = require('./cell.js');
 const { changes } = require('./changes.js');
-const { anyOf, backoffMs, pause, sharedController, stopwatch } = require('./clock.js');
-const { LockServiceError, hasCode, withoutEffect } = require('./errors.js');
-const { Session } = require('./session.js');
+const { backoffMs, pause } = require('./clock.js');
+const { Candidacy } = require('./election.js');
+const { hasCode } = require('./errors.js');
+const { Sessions } = require('./sessions.js');
 const { Settings } = require('./settings.js');
+const { acquire } = require('./wait.js');
 const { Work, lockOf } = require('./work.js');
 
 /** @import * as Api from './index.d.ts' */
@@ -41,115 +42,29 @@ function servicePath(service, tags) {
 /** @implements {Api.Client} */
 class Client {
     #cell;
-    #closed = sharedController();
-    /** The sessions that the cell may still have. @type {Set<Session>} */
-    #sessions = new Set();
-    /** The ends of the work that runs under locks. @type {Set<Promise<unknown>>} */
-    #work = new Set();
+    #sessions;
 
     /** @param {Api.ClientOptions} options */
     constructor(options = {}) {
-        this.#cell = new Cell(new Settings(options));
-    }
-
-    /**
-     * Runs `call` with a signal that also aborts when the client is closed.
-     * @template T @param {AbortSignal | undefined} given @param {(signal: AbortSignal) => Promise<T>} call
-     */
-    async #untilClosed(given, call) {
-        const { signal, unlink } = anyOf(given, this.#closed.signal);
-        try {
-            signal.throwIfAborted();
-            return await call(signal);
-        } finally {
-            unlink();
-        }
-    }
-
-    /** @param {AbortSignal} signal */
-    #open(signal, name = this.#cell.settings.name, isBackground = false) {
-        return Session.open(this.#cell, this.#sessions, name, { signal, isBackground });
+        this.#sessions = new Sessions(new Settings(options));
+        this.#cell = this.#sessions.cell;
     }
 
     /** @type {Api.Client['lock']} */
     async lock(name, options = {}) {
-        const acquired = await this.#acquire(name, options, false);
+        const acquired = await acquire(this.#sessions, name, options, false);
         return lockOf(acquired, acquired.session.signal);
-    }
-
-    /** @param {string} name @param {Api.LockOptions} options @param {boolean} isCandidate also waits for a cell that it has never reached */
-    #acquire(name, { waitMs = Infinity, shared, note, lockDelayMs, signal: given }, isCandidate) {
-        const path = pathOf('locks', name);
-        const fields = { mode: shared ? 'shared' : 'exclusive', note, lockDelayMs };
-        const elapsed = stopwatch();
-        return this.#untilClosed(given, async (signal) => {
-            /** @type {Session | undefined} */
-            let session;
-            for (let failures = 0; ;) {
-                try {
-                    if (!session || session.signal.aborted) {
-                        session?.close(true);
-                        session = await this.#open(signal);
-                    }
-                    const asking = session;
-                    asking.wasGranted = false;
-                    // The queue entry stays after this request, and a keep-alive brings the news of the grant.
-                    const body = elapsed() < waitMs ? { ...fields, waitMs: 1, keepPlace: true } : fields;
-                    const reply = await session.request('PUT', path, { body, signal });
-                    session.setQueued(reply.status === 202);
-                    if (reply.status !== 202) {
-                        await session.rely(signal);
-                        return { session, grant: reply.json };
-                    }
-                    await session.until(() => asking.wasGranted, waitMs - elapsed(), signal);
-                } catch (error) {
-                    const goesOn = (isCandidate || session) && elapsed() < waitMs && this.#cell.isTemporary(error);
-                    if (!goesOn || signal.aborted) {
-                        // A cell that has not answered must not keep the program running.
-                        session?.close(!signal.aborted && hasCode(error, 'unavailable', 'outcome-unknown'));
-                        signal.throwIfAborted();
-                        throw withoutEffect(error);
-                    }
-                    if (hasCode(error, 'session-expired')) session?.close(true);
-                    this.#cell.settings.log(`still waiting for ${name}: ${error}`);
-                    await pause(backoffMs(++failures), [signal]);
-                }
-            }
-        });
     }
 
     /** @template T @param {string} name @param {(lock: Api.Lock) => T | Promise<T>} work @param {Api.LockOptions} options */
     async withLock(name, work, options = {}) {
-        return this.#hold(await this.#acquire(name, options, false), work, options.signal);
-    }
-
-    /** @template T @param {import('./work.js').Acquired} acquired @param {(lock: Api.Lock) => T | Promise<T>} work @param {AbortSignal | undefined} given */
-    #hold(acquired, work, given, isLeader = false) {
-        const running = new Work(acquired, isLeader).run(work, given);
-        this.#work.add(running);
-        return running.finally(() => this.#work.delete(running));
+        const acquired = await acquire(this.#sessions, name, options, false);
+        return new Work(this.#sessions, acquired, false).run(work, options.signal);
     }
 
     /** @type {Api.Client['elect']} */
-    async elect(name, lead, { note, lockDelayMs, signal } = {}) {
-        const isOver = () => signal?.aborted || this.#closed.signal.aborted;
-        const standsAgain = async (/** @type {Api.Lock} */ lock) => {
-            try {
-                await lead(lock);
-            } catch (error) {
-                if (lock.isHeld()) throw error;
-                if (error !== lock.signal.reason && Object(error).name !== 'AbortError') {
-                    this.#cell.settings.log(`the former leader of ${name} has failed: ${error}`);
-                }
-            }
-            return !lock.isHeld();
-        };
-        while (!isOver()) {
-            const won = await this.#acquire(name, { note, lockDelayMs, signal }, true).catch((error) => {
-                if (!isOver()) throw error;
-            });
-            if (!won || !(await this.#hold(won, standsAgain, signal, true))) return;
-        }
+    async elect(name, lead, options = {}) {
+        await new Candidacy(this.#sessions, name, lead, options).run();
     }
 
     /** @type {Api.Client['leader']} */
@@ -161,8 +76,8 @@ class Client {
 
     /** @type {Api.Client['session']} */
     session({ signal: given } = {}) {
-        return this.#untilClosed(given, async (signal) => {
-            const session = await this.#open(signal);
+        return this.#sessions.untilClosing(given, async (signal) => {
+            const session = await this.#sessions.open({ signal });
             await session.rely(signal).catch((error) => {
                 session.close(true);
                 throw error;
@@ -176,7 +91,7 @@ class Client {
         if (!id) throw new TypeError('give the instance an id');
         const path = `/v1/services/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
         const unwanted = new AbortController();
-        /** @type {Session} */
+        /** @type {import('./session.js').Session} */
         let session;
         const close = () => {
             unwanted.abort();
@@ -184,14 +99,14 @@ class Client {
         };
         const register = async (/** @type {AbortSignal} */ signal, isBackground = false) => {
             // With the same session name, a restarted program may replace its entry at once.
-            session = await this.#open(signal, `${service}/${id}`, isBackground);
+            session = await this.#sessions.open({ signal, isBackground }, `${service}/${id}`);
             session.atExit = close;
             await session.request('PUT', path, { body, signal, isBackground }).catch((error) => {
                 session.close(true);
                 throw error;
             });
         };
-        await this.#untilClosed(given, register);
+        await this.#sessions.untilClosing(given, register);
         // No event tells that a twin has replaced the entry, and has then taken it along.
         const isMissing = (/** @type {AbortSignal} */ signal) =>
             this.#cell.request('GET', path.replace('/v1/', '/v1/nodes/ls/local/'), { signal, isBackground: true }).then(
@@ -214,7 +129,7 @@ class Client {
                 }
             }
         };
-        this.#untilClosed(unwanted.signal, keep).catch(close);
+        this.#sessions.untilClosing(unwanted.signal, keep).catch(close);
         return { close };
     }
 
@@ -226,7 +141,7 @@ class Client {
     /** @type {Api.Client['follow']} */
     follow(service, { tags = [], signal } = {}) {
         const what = { name: service, path: servicePath(service, tags) };
-        return changes(this.#cell, what, [signal, this.#closed.signal], (page) => page.json.instances);
+        return changes(this.#sessions, what, signal, (page) => page.json.instances);
     }
 
     /** @type {Api.Client['read']} */
@@ -273,32 +188,17 @@ class Client {
     async *watch(name, { signal: given } = {}) {
         pathOf('files', name);
         const what = { name, path: `/v1/events?name=${encodeURIComponent(name)}` };
-        yield* changes(this.#cell, what, [given, this.#closed.signal], (_, signal) =>
-            this.read(name, { signal }).catch(nullIfMissing),
-        );
+        yield* changes(this.#sessions, what, given, (_, signal) => this.read(name, { signal }).catch(nullIfMissing));
     }
 
     /** @type {Api.Client['request']} */
-    async request(method, path, { body, headers, waitMs, signal: given } = {}) {
-        return this.#untilClosed(given, (signal) =>
-            Session.request(this.#cell, this.#sessions, method, path, { body, headers, waitMs, signal }),
-        );
+    async request(method, path, { body, headers, waitMs, signal } = {}) {
+        return this.#sessions.request(method, path, { body, headers, waitMs, signal });
     }
 
     /** @type {Api.Client['close']} */
-    async close() {
-        this.#closed.abort(new LockServiceError('closed', 'this client is closed'));
-        const ends = [...this.#sessions].map((each) =>
-            each.work ? each.work.stop('the client is closed') : each.close(),
-        );
-        const done = new AbortController();
-        // The work itself may have called this, and would wait for its own end.
-        const late = pause(this.#cell.settings.timeoutMs, [done.signal]);
-        await Promise.race([Promise.allSettled([...ends, ...this.#work]), late]);
-        done.abort();
-        // If the work does not stop, the lease runs out.
-        this.#sessions.forEach((each) => each.unkept.abort());
-        this.#cell.closeIdle();
+    close() {
+        return this.#sessions.close();
     }
 }
 

@@ -22,10 +22,12 @@ class OutcomeUnknownError extends LockServiceError {
 /** @param {unknown} cause */
 const unavailable = (cause) => new LockServiceError('unavailable', 'the cell does not serve this call', { cause });
 
+const closed = () => new LockServiceError('closed', 'this client is closed');
+
 /** @param {unknown} error @param {string[]} codes */
 const hasCode = (error, ...codes) => error instanceof LockServiceError && codes.includes(error.code);
 
 /** For a write whose session is closed after a failure, which undoes the write. @param {unknown} error */
 const withoutEffect = (error) => (error instanceof OutcomeUnknownError ? unavailable(error.cause) : error);
 
-module.exports = { LockServiceError, OutcomeUnknownError, hasCode, unavailable, withoutEffect };
+module.exports = { LockServiceError, OutcomeUnknownError, closed, hasCode, unavailable, withoutEffect };

@@ -23,7 +23,9 @@ export interface ClientOptions {
     leaseMs?: number | undefined;
     /** How long a call tries to reach the cell; by default 10,000. */
     timeoutMs?: number | undefined;
-    /** Gets the failures that no call reports; by default `console.warn`. */
+    /** With `false`, the client uses only the given addresses, such as that of a proxy. */
+    discoverReplicas?: boolean | undefined;
+    /** Gets the failures that no call reports, and each gain and end of a leadership; by default `console.warn`. */
     log?: ((message: string) => void) | undefined;
 }
 
@@ -37,6 +39,8 @@ export interface ElectionOptions extends Abortable {
     note?: string | undefined;
     /** Keeps the lock from others for this time if its holder goes silent. */
     lockDelayMs?: number | undefined;
+    /** Only for `elect`: if the work fails, the program logs the error, hands over, pauses and queues again. */
+    retryOnError?: boolean | undefined;
 }
 
 export interface LockOptions extends ElectionOptions {
@@ -148,7 +152,7 @@ export class OutcomeUnknownError extends LockServiceError {
 /** The way to a cell. It connects at its first call. */
 export class Client {
     constructor(options?: ClientOptions);
-    /** Waits for a lock, also through outages once it has reached the cell. */
+    /** Waits for a lock, also through outages once the client has reached the cell. */
     lock(name: string, options?: LockOptions): Promise<Lock>;
     /**
      * Holds a lock while `work` runs. The signal of the options and `close` abort the lock's signal.
@@ -158,6 +162,7 @@ export class Client {
     /**
      * Calls `lead` each time this program becomes the leader. It must end soon after the lock's signal has aborted.
      * The candidacy ends with the signal of the options, with `close`, or if `lead` ends while it still leads.
+     * But after a temporary error of the client, or any error with `retryOnError`, the program queues again.
      */
     elect(name: string, lead: (lock: Lock) => unknown, options?: ElectionOptions): Promise<void>;
     /** Who leads an election now. */
@@ -189,8 +194,9 @@ export class Client {
     /** Sends any request of the HTTP API, with retries. */
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
     /**
-     * Ends all locks, candidacies, registrations and watches. The work of `withLock` or `elect` is told as at a loss, and keeps its
-     * lock until it ends. This call waits for that up to the timeout. A lock from `lock` is released at once, so stop its work first.
+     * Ends all locks, candidacies, registrations and watches. The work of `withLock` or `elect` is told as at a loss. It keeps its
+     * lock, and can read and write, until it ends or the timeout is over. This call waits for that. It does not wait for the work
+     * under a lock from `lock`, so stop that first.
      */
     close(): Promise<void>;
 }

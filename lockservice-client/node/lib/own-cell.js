@@ -28,6 +28,8 @@ class OwnCell {
     constructor(settings) {
         this.#settings = settings;
         this.id = settings.cellId;
+        /** All that the client may use. */
+        this.addresses = settings.addresses;
     }
 
     /**
@@ -87,7 +89,7 @@ class OwnCell {
 
     /** @param {Search} search @param {string} other @param {URL} address */
     #isReplacedBy({ others, missedAfterMs, refusals }, other, address) {
-        const { addresses } = this.#settings;
+        const { addresses } = this;
         const hasMost = 2 * addresses.filter((each) => others.get(each) === other).length > addresses.length;
         const isNeighbour = this.#neighbours.has(other);
         const mayBeProxies = others.size === addresses.length && refusals < REFUSALS_OF_PROXIES;

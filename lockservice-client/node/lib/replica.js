@@ -59,6 +59,11 @@ class Replica {
         this.#agent = new this.#http.Agent({ keepAlive: true, timeout: 30_000 });
     }
 
+    /** Also ends the attempts that have outlasted their calls. */
+    close() {
+        this.#agent.destroy();
+    }
+
     closeIdle() {
         Object.values(this.#agent.freeSockets).forEach((idle) => idle?.forEach((each) => each.destroy()));
     }
@@ -120,4 +125,4 @@ class Replica {
     }
 }
 
-module.exports = { Attempt, Replica };
+module.exports = { Attempt, CELL_ID, Replica };

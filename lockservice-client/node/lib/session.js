@@ -1,11 +1,9 @@
 'use strict';
 // Sessions, and the leases that a program may rely on.
 
-const { hostname } = require('node:os');
 const { backoffMs, pause, sharedController, spreadMs, stopwatch } = require('./clock.js');
-const { LockServiceError, hasCode, unavailable, withoutEffect } = require('./errors.js');
+const { LockServiceError, hasCode, unavailable } = require('./errors.js');
 
-/** @typedef {import('./cell.js').Cell} Cell */
 /** @typedef {import('./cell.js').Options} Options */
 
 /** The cell's clock may be faster by this share, as its setting clock.driftPercent allows by default. */
@@ -32,55 +30,39 @@ process.on('beforeExit', () => unclosed.forEach((each) => each.atExit()));
 class Session {
     #cell;
     #sessions;
-    #lost = sharedController();
+    #ended = sharedController();
+    /** Aborts with its end, or earlier if the client closes. */
+    #told = sharedController();
     /** Aborts, and is replaced, at each keep-alive. */
     #renewed = sharedController();
     #elapsed;
     #trustedMs = 0;
     /** Until a program relies on the lease, the session outlasts any outage that the cell forgives. */
-    #isReliedOn = false;
+    isReliedOn = false;
     /** @type {Promise<void> | undefined} */
     #closed;
+    /** From its close on: resolves after the last attempt. @type {Promise<void> | undefined} */
+    deleted;
     /** Aborts when it enters a queue. */
     #queued = new AbortController();
-    /** Aborting it stops the keep-alives, so that the lease runs out. */
-    unkept = new AbortController();
     wasGranted = false;
     /** Why it has ended, unless the program has closed it. */
     loss = '';
     /** The work that runs under its lock, and closes it when it has stopped. @type {import('./work.js').Work | undefined} */
     work;
     atExit = () => this.close();
+    /** A leader has its own line. */
+    logLoss = (/** @type {string} */ why) => this.#cell.settings.log(`session ${this.id} is lost: ${why}`);
 
-    /** @param {Cell} cell @param {Set<Session>} sessions @param {string} name @param {Options} options */
-    static async open(cell, sessions, name, { signal, isBackground }) {
-        const host =
-            hostname()
-                .replace(/[^!-~]/g, '')
-                .slice(0, 64) || 'unknown';
-        const body = { client: name.slice(0, 128), leaseMs: cell.settings.leaseMs };
-        const elapsed = stopwatch();
-        const ended = new AbortController();
-        signal?.throwIfAborted();
-        // The signal does not cancel the request, because nobody could then close the session that it opens.
-        const opening = cell
-            .request('POST', '/v1/sessions', { body, headers: { 'lockservice-host': host }, isBackground: true })
-            .then((reply) => new Session(cell, sessions, reply.json.session, elapsed));
-        Promise.allSettled([opening]).then(() => ended.abort());
-        await pause(Infinity, [signal, ended.signal], isBackground);
-        if (signal?.aborted) {
-            Promise.allSettled([opening.then((unwanted) => unwanted.close(true))]);
-            throw signal.reason;
-        }
-        return opening.catch((error) => Promise.reject(withoutEffect(error)));
-    }
-
-    /** @param {Cell} cell @param {Set<Session>} sessions @param {string} id @param {() => number} elapsed */
-    constructor(cell, sessions, id, elapsed) {
+    /** @param {import('./sessions.js').Sessions} sessions @param {string} id @param {() => number} elapsed */
+    constructor(sessions, id, elapsed) {
+        const { cell } = sessions;
         this.id = id;
-        this.signal = this.#lost.signal;
+        this.signal = this.#told.signal;
+        this.ended = this.#ended.signal;
         this.#cell = cell;
-        this.#sessions = sessions.add(this);
+        this.#sessions = sessions;
+        sessions.all.add(this);
         this.#elapsed = elapsed;
         this.#trust(elapsed, cell.settings.leaseMs);
         unclosed.add(this);
@@ -90,64 +72,55 @@ class Session {
     /** Sets how much of a lease a program may use. The margin leaves it time to stop. @param {() => number} elapsed @param {number} ms */
     #trust(elapsed, ms) {
         // A late reply must not hide that the lease had run out.
-        this.remainingMs();
+        this.#leftMs();
         this.#elapsed = elapsed;
         this.#trustedMs = ms * (1 - DRIFT) - Math.min(1_000, this.#cell.settings.leaseMs / 6);
     }
 
     remainingMs() {
+        const leftMs = this.#leftMs();
+        return this.signal.aborted ? 0 : leftMs;
+    }
+
+    /** What remains also for work that was told to stop. */
+    #leftMs() {
         const leftMs = this.#trustedMs - this.#elapsed();
-        if (leftMs <= 0 && this.#isReliedOn) this.lose('its lease may have run out');
-        return this.signal.aborted ? 0 : Math.max(0, leftMs);
+        if (leftMs <= 0 && this.isReliedOn) this.lose('the client could not renew its lease in time');
+        return this.ended.aborted ? 0 : Math.max(0, leftMs);
     }
 
     /** Waits until `isDone`, which only a keep-alive can change. @param {() => boolean} isDone @param {number} ms @param {AbortSignal} signal */
     async until(isDone, ms, signal) {
         const elapsed = stopwatch();
-        while (!isDone() && elapsed() < ms && !signal.aborted && !this.signal.aborted) {
-            await pause(ms - elapsed(), [signal, this.signal, this.#renewed.signal]);
+        while (!isDone() && elapsed() < ms && !signal.aborted && !this.ended.aborted) {
+            await pause(ms - elapsed(), [signal, this.ended, this.#renewed.signal]);
         }
         signal.throwIfAborted();
-        this.signal.throwIfAborted();
+        this.ended.throwIfAborted();
         return isDone();
     }
 
     /** Waits until the lease is certain. It may have run out while a reply was on its way. @param {AbortSignal} signal */
-    async rely(signal) {
-        if (!(await this.until(() => this.remainingMs() > 0, this.#cell.settings.timeoutMs, signal))) {
+    async rely(signal, limitMs = Infinity) {
+        const ms = Math.min(limitMs, this.#cell.settings.timeoutMs);
+        if (!(await this.until(() => this.#leftMs() > 0, ms, signal))) {
             throw unavailable(new Error('the cell does not confirm the session'));
         }
-        this.#isReliedOn = true;
+        this.isReliedOn = true;
         this.#watchLease();
     }
 
     #watchLease() {
-        const leftMs = this.remainingMs();
+        const leftMs = this.#leftMs();
         if (leftMs > 0) setTimeout(() => this.#watchLease(), Math.min(leftMs, LOOK_MS)).unref();
     }
 
     /** @param {string} method @param {string} path @param {Options} options */
     async request(method, path, options = {}) {
-        this.remainingMs();
-        this.signal.throwIfAborted();
+        this.#leftMs();
+        this.ended.throwIfAborted();
         const headers = { ...options.headers, 'lockservice-session': this.id };
-        return Session.request(this.#cell, this.#sessions, method, path, { ...options, headers });
-    }
-
-    /**
-     * Sends a request of the program. If the cell refuses its sequencer, the work knows of that loss.
-     * @param {Cell} cell @param {Set<Session>} sessions @param {string} method @param {string} path @param {Options} options
-     */
-    static async request(cell, sessions, method, path, options) {
-        try {
-            return await cell.request(method.toUpperCase(), path, options);
-        } catch (error) {
-            const sent = Object.values(options.headers ?? {});
-            for (const { work } of hasCode(error, 'sequencer-invalid') ? sessions : []) {
-                if (work && sent.includes(work.acquired.grant.sequencer)) work.isTold = true;
-            }
-            throw error;
-        }
+        return this.#sessions.request(method, path, { ...options, headers });
     }
 
     /** @param {boolean} isQueued */
@@ -158,18 +131,18 @@ class Session {
 
     /** For how long the next keep-alive can be put off. */
     #spareMs() {
-        return this.remainingMs() - this.#cell.roundTripMs - this.#cell.settings.leaseMs / 2;
+        return this.#leftMs() - this.#cell.roundTripMs - this.#cell.settings.leaseMs / 2;
     }
 
     async #keepAlive() {
         const cell = this.#cell;
         const { leaseMs, log } = cell.settings;
-        const options = { timeoutMs: leaseMs, isKeepAlive: true, isBackground: true, signal: this.signal };
-        for (let ack = 0, failures = 0, isUrgent = false; !this.signal.aborted && !this.unkept.signal.aborted;) {
+        const options = { timeoutMs: leaseMs, isKeepAlive: true, isBackground: true, signal: this.ended };
+        for (let ack = 0, failures = 0, isUrgent = false; !this.ended.aborted && !cell.refusing.aborted;) {
             const spareMs = this.#spareMs();
             let waitMs = spareMs > 0 && failures === 0 ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
             if (waitMs > 0 && cell.waiting >= MOST_WAITING && !this.#queued.signal.aborted) {
-                await pause(Math.min(waitMs, spareMs), [this.signal, this.#queued.signal], true);
+                await pause(Math.min(waitMs, spareMs), [this.ended, this.#queued.signal], true);
                 waitMs = 0;
             }
             const timing = { waitMs, isPoll: waitMs > 0, isUrgent };
@@ -187,15 +160,16 @@ class Session {
             const counted = Number(timing.isPoll && !this.#queued.signal.aborted);
             cell.waiting += counted;
             try {
-                kept = (await (timing.isPoll ? send() : cell.keepAlives.run(Infinity, options, send))).json;
+                kept = (await (timing.isPoll ? send() : cell.keepAlives.run(() => Infinity, options, send))).json;
             } catch (error) {
-                if (hasCode(error, 'session-expired')) this.lose('the cell has ended it');
+                if (cell.refusing.aborted) return;
+                if (hasCode(error, 'session-expired')) this.lose('the cell has ended the session');
                 failures++;
                 isUrgent = elapsed() >= waitMs || this.#spareMs() <= 0;
-                if (!isUrgent) await pause(spreadMs(this.#spareMs()), [this.signal, this.#queued.signal], true);
-                if (timing.isPoll || this.signal.aborted) continue;
+                if (!isUrgent) await pause(spreadMs(this.#spareMs()), [this.ended, this.#queued.signal], true);
+                if (timing.isPoll || this.ended.aborted) continue;
                 if (failures <= 2) log(`session ${this.id} is not renewed yet: ${error}`);
-                await pause(Math.min(backoffMs(4), leaseMs / 24), [this.signal], true);
+                await pause(Math.min(backoffMs(4), leaseMs / 24), [this.ended], true);
                 continue;
             } finally {
                 cell.waiting -= counted;
@@ -205,40 +179,51 @@ class Session {
             for (const { seq, type } of kept.events) {
                 ack = seq;
                 this.wasGranted ||= type === 'lock-acquired';
-                if (type === 'lock-lost' || type === 'events-dropped') this.lose('its lock was taken away');
+                if (type === 'lock-lost' || type === 'events-dropped') this.lose('the lock was taken away');
             }
             this.#trust(elapsed, (kept.waitedMs ?? 0) + kept.remainingMs);
             this.#renewed.abort();
             this.#renewed = sharedController();
             // A cell that does not hold keep-alives back must not get a flood of them.
-            if (kept.events.length === 0) await pause(50, [this.signal], true);
+            if (kept.events.length === 0) await pause(50, [this.ended], true);
         }
     }
 
     /** @param {string} why */
     lose(why) {
-        if (this.signal.aborted) return;
+        if (this.ended.aborted) return;
         this.loss = why;
         this.#end(why);
-        this.#cell.settings.log(`session ${this.id} is lost: ${why}`);
+        this.logLoss(why);
     }
 
     /** Stops the keep-alives, and tells the program. @param {string} why */
     #end(why) {
-        this.#lost.abort(this.errorOf(why));
+        this.#ended.abort(this.#errorOf(why));
+        this.tell(why);
+    }
+
+    /** Tells the program to stop. The session lives on. @param {string} why */
+    tell(why) {
+        this.#told.abort(this.#errorOf(why));
     }
 
     /** @param {string} why */
-    errorOf(why) {
+    #errorOf(why) {
         return new LockServiceError('session-expired', `session ${this.id} is lost: ${why}`);
     }
 
     /** Resolves after the first attempts. Only those can keep the program running. */
     close(isBackground = false) {
         // A loss before this moment must not look like a release.
-        this.remainingMs();
+        this.#leftMs();
         unclosed.delete(this);
-        const closed = (this.#closed ??= this.#delete().then((isGone) => void (isGone || this.#deleteAtLast())));
+        if (!this.#closed) {
+            const first = this.#delete();
+            this.#closed = first.then(() => {});
+            this.deleted = first.then((isGone) => (isGone ? undefined : this.#deleteAtLast()));
+        }
+        const closed = this.#closed;
         this.#end('this program has closed it');
         if (isBackground) return closed;
         // The attempts may have begun in the background, and Node would end while the caller waits.
@@ -249,14 +234,19 @@ class Session {
     async #delete() {
         const headers = { 'lockservice-session': this.id };
         try {
-            await this.#cell.request('DELETE', `/v1/sessions/${this.id}`, { headers, isBackground: true });
+            await this.#cell.request('DELETE', `/v1/sessions/${this.id}`, {
+                headers,
+                isBackground: true,
+                isRelease: true,
+            });
         } catch (error) {
-            if (![error, Object(error).cause].some((each) => hasCode(each, 'session-expired'))) {
+            const isGone = [error, Object(error).cause].some((each) => hasCode(each, 'session-expired'));
+            if (!isGone && !this.#cell.stopped.aborted) {
                 this.#cell.settings.log(`session ${this.id} is not closed yet, so the client tries again: ${error}`);
                 return false;
             }
         }
-        this.#sessions.delete(this);
+        this.#sessions.all.delete(this);
         return true;
     }
 
@@ -265,7 +255,7 @@ class Session {
         while (elapsed() < this.#cell.settings.leaseMs + GRACE_MS && !(await this.#delete())) {
             await pause(backoffMs(6), [], true);
         }
-        this.#sessions.delete(this);
+        this.#sessions.all.delete(this);
     }
 }
 

@@ -76,6 +76,7 @@ class Settings {
         )) {
             throw new RangeError('leaseMs must be a whole number from 1,000 to 86,400,000, and timeoutMs more than 0');
         }
+        this.discoverReplicas = options.discoverReplicas ?? true;
         this.log = options.log ?? ((/** @type {string} */ message) => console.warn(`lockservice: ${message}`));
         this.#authority = options.authority || variable('AUTHORITY');
         this.#certificate = options.certificate || variable('CERTIFICATE');

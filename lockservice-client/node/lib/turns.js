@@ -12,15 +12,17 @@ class Turns {
 
     /**
      * Runs `request` at its turn, or else when the time is over or the signal aborts. It must then end by itself.
-     * @template T @param {number} limitMs @param {import('./cell.js').Options} options @param {() => Promise<T>} request
+     * @template T @param {() => number} leftMs @param {import('./cell.js').Options} options @param {() => Promise<T>} request
      */
-    async run(limitMs, { signal, isBackground }, request) {
+    async run(leftMs, { signal, isBackground }, request) {
         if (this.#free > 0) {
             this.#free--;
         } else {
             const turn = new AbortController();
             this.#waiting.add(turn);
-            await pause(limitMs, [signal, turn.signal], isBackground);
+            while (leftMs() > 0 && !signal?.aborted && !turn.signal.aborted) {
+                await pause(leftMs(), [signal, turn.signal], isBackground);
+            }
             if (this.#waiting.delete(turn)) return request();
         }
         try {

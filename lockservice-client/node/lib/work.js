@@ -31,30 +31,36 @@ const isObserved = (signal) =>
 
 /** The lock stays until the work has stopped, also after the work was told to stop. */
 class Work {
-    #stopping = new AbortController();
+    #sessions;
     /** Whether the work has seen that it must stop. */
     isTold;
 
-    /** @param {Acquired} acquired @param {boolean} isLeader stands again after a loss, instead of failing */
-    constructor(acquired, isLeader) {
+    /** @param {import('./sessions.js').Sessions} sessions @param {Acquired} acquired @param {boolean} isLeader stands again after a loss, instead of failing */
+    constructor(sessions, acquired, isLeader) {
+        this.#sessions = sessions;
         this.isTold = isLeader;
         this.acquired = acquired;
-        acquired.session.work = this;
     }
 
     /** @template T @param {(lock: Lock) => T | Promise<T>} work @param {AbortSignal | undefined} given */
     async run(work, given) {
         const { session, grant } = this.acquired;
-        const { signal: ended, unlink } = anyOf(session.signal, this.#stopping.signal, given);
+        // A close that has not seen this work releases the lock.
+        this.#sessions.closing.throwIfAborted();
+        session.work = this;
+        const { signal: ended, unlink } = anyOf(session.signal, given);
         const lock = lockOf(this.acquired, this.#watched(ended), () => (this.isTold = true));
         // Work may wait only for the signal of its lock, and Node would take that for the end.
         (async () => {
-            const ends = [session.signal, session.unkept.signal];
+            const ends = [session.ended, this.#sessions.cell.refusing];
             while (!ends.some((each) => each.aborted)) await pause(Infinity, ends);
         })();
-        const result = await Promise.resolve(lock)
-            .then(work)
-            .finally(() => session.close().then(unlink));
+        const running = Promise.resolve(lock).then(work);
+        this.#sessions.running.add(running);
+        const result = await running.finally(() => {
+            this.#sessions.running.delete(running);
+            return session.close().then(unlink);
+        });
         if (!session.loss || this.isTold) return result;
         throw new LockServiceError('lock-lost', `${grant.name} was lost during the work, because ${session.loss}`);
     }
@@ -78,11 +84,6 @@ class Work {
         if (ended.aborted) abort();
         else ended.addEventListener('abort', abort);
         return signal;
-    }
-
-    /** @param {string} why */
-    stop(why) {
-        this.#stopping.abort(this.acquired.session.errorOf(why));
     }
 }
 

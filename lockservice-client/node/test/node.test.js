@@ -16,6 +16,7 @@ for (const way of ['close', 'signal']) {
             setImmediate(() => (way === 'close' ? client.close() : stop.abort()));
             await once(lock.signal, 'abort');
             assert.equal(lock.isHeld(), false);
+            await client.write(`${name}-file`, 'last', { sequencer: lock.sequencer });
             return (await observer.leader(name))?.note;
         };
         assert.equal(await client.withLock(name, work, { note: 'me', signal: stop.signal }), 'me');
@@ -100,6 +101,34 @@ test('a block fails only if its work has not noticed the loss', async () => {
 test('work that closes its own client ends as a success', async () => {
     const client = new Client({ leaseMs: 600_000, timeoutMs: 3_000 });
     assert.equal(await client.withLock('/ls/local/node/closing', () => client.close().then(() => 'done')), 'done');
+});
+
+test('two closes wait for the work, which can still use its other locks and sessions', async () => {
+    const [client, name] = [connect(), '/ls/local/node/twice'];
+    const [other, session] = [await client.lock(`${name}-other`), await client.session()];
+    let closes = 0;
+    await client.withLock(name, async () => {
+        [client.close(), client.close()].forEach((each) => each.then(() => closes++));
+        assert.ok(other.signal.aborted && session.signal.aborted);
+        await client.write(`${name}-file`, 'last', { sequencer: other.sequencer });
+        await session.request('PUT', `/v1/files${name}-own?ephemeral=true`);
+        assert.equal(closes, 0);
+    });
+    await client.close();
+    assert.equal(await connect().leader(`${name}-other`), null);
+    await assert.rejects(client.read(`${name}-file`), { code: 'closed' });
+});
+
+test('only a candidate retries, and only until its signal aborts', async () => {
+    const [name, stop] = ['/ls/local/node/retries', new AbortController()];
+    let failures = 0;
+    const client = new Client({
+        timeoutMs: 60_000,
+        log: (line) => /broken/.test(line) && ++failures === 2 && stop.abort(),
+    });
+    await client.elect(name, () => assert.fail('broken'), { retryOnError: true, signal: stop.signal });
+    assert.equal(failures, 2);
+    await assert.rejects(client.lock(name, { retryOnError: true }), TypeError);
 });
 
 test('bad settings fail at once and show no secret', async () => {

@@ -1,0 +1,36 @@
+'use strict';
+// Keeps the list of the cell's replicas up to date.
+
+const { pause, spreadMs } = require('./clock.js');
+
+const POLL_MS = 20_000;
+
+/** A program that ends sooner never asks. */
+const PAUSE_MS = 1_000;
+
+/** An older cell has no list. */
+const REFUSED_MS = 60_000;
+
+/**
+ * Ends with the client's calls, or when the program has dropped `owner` without a close.
+ * @param {import('./cell.js').Cell} cell @param {WeakRef<object>} owner
+ */
+async function discover(cell, owner) {
+    for (let query = '', pauseMs = PAUSE_MS; ;) {
+        await pause(pauseMs, [cell.refusing], true);
+        if (cell.refusing.aborted || !owner.deref()) return;
+        // A connection that is being made keeps the program running, so the search for a replica is short.
+        const timing = query ? { waitMs: POLL_MS, isPoll: true } : { timeoutMs: cell.answerMs() };
+        try {
+            const { json } = await cell.request('GET', `/v1/cell/replicas${query}`, { ...timing, isBackground: true });
+            cell.members.update(json.replicas);
+            query = `?known=${encodeURIComponent(json.tag)}&waitMs=${POLL_MS}`;
+            pauseMs = 100;
+        } catch (error) {
+            query = '';
+            pauseMs = spreadMs() + (cell.isTemporary(error) ? PAUSE_MS : REFUSED_MS);
+        }
+    }
+}
+
+module.exports = { discover };

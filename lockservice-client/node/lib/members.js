@@ -1,0 +1,77 @@
+'use strict';
+// The addresses that a client may use: the given ones, and listed ones at which its own cell has answered.
+
+const { isIPv6 } = require('node:net');
+const { CELL_ID, Replica } = require('./replica.js');
+
+const CHECK_MS = 5_000;
+const CHECK_PAUSE_MS = 1_000;
+
+class Members {
+    #settings;
+    #own;
+    /** The origins in the cell's last list. @type {Set<string>} */
+    #listed = new Set();
+    /** @type {Set<string>} */
+    #inCheck = new Set();
+
+    /** @param {import('./settings.js').Settings} settings @param {import('./own-cell.js').OwnCell} own */
+    constructor(settings, own) {
+        this.#settings = settings;
+        this.#own = own;
+        this.usable = settings.addresses.map((each) => new Replica(each, settings, own));
+    }
+
+    /** The order in which a call asks. Addresses that the cell does not list may be gone, so they come last. @param {Replica} first */
+    from(first) {
+        const start = Math.max(0, this.usable.indexOf(first));
+        const rank = (/** @type {Replica} */ each) => Number(each !== first && !this.#listed.has(each.address.origin));
+        return [...this.usable.slice(start), ...this.usable.slice(0, start)].sort((a, b) => rank(a) - rank(b));
+    }
+
+    /** Takes the cell's list. Each address gets the scheme of the given ones. @param {{host: string, http: number}[]} replicas */
+    update(replicas) {
+        const given = this.#settings.addresses;
+        const hosts = replicas.map(({ host, http }) => `${isIPv6(host) ? `[${host}]` : host}:${http}`);
+        this.#listed = new Set(hosts.map((each) => new URL(`${given[0].protocol}//${each}`).origin));
+        const gone = this.usable.slice(given.length).filter((each) => !this.#listed.has(each.address.origin));
+        gone.forEach((each) => each.closeIdle());
+        this.#use(this.usable.filter((each) => !gone.includes(each)));
+    }
+
+    /** Asks each new address for its cell, in the background. Returns functions that end these checks. */
+    checkNew() {
+        const known = new Set([...this.#inCheck, ...this.usable.map((each) => each.address.origin)]);
+        return [...this.#listed].filter((each) => this.#own.id && !known.has(each)).map((each) => this.#check(each));
+    }
+
+    /** The request shows no credentials. @param {string} origin */
+    #check(origin) {
+        const settings = this.#settings;
+        const http = settings.isTls ? require('node:https') : require('node:http');
+        const options = { agent: false, autoSelectFamily: true, ...(settings.isTls && { ca: settings.tls().ca }) };
+        const request = http.get(`${origin}/health/live`, options, ({ statusCode, headers }) => {
+            if (statusCode === 200 && headers[CELL_ID] === this.#own.id && this.#listed.has(origin)) {
+                this.#use([...this.usable, new Replica(new URL(origin), settings, this.#own)]);
+            }
+            request.destroy();
+        });
+        const timer = setTimeout(() => request.destroy(), CHECK_MS).unref();
+        this.#inCheck.add(origin);
+        request.on('socket', (socket) => socket.unref());
+        request.on('error', () => request.destroy());
+        request.on('close', () => {
+            clearTimeout(timer);
+            setTimeout(() => this.#inCheck.delete(origin), CHECK_PAUSE_MS).unref();
+        });
+        return () => void request.destroy();
+    }
+
+    /** @param {Replica[]} replicas */
+    #use(replicas) {
+        this.usable = replicas;
+        this.#own.addresses = replicas.map((each) => each.address);
+    }
+}
+
+module.exports = { Members };

@@ -1,0 +1,114 @@
+'use strict';
+// The sessions of a client, and its close. Each lock and each registration has a session of its own, so that closing it
+// undoes every request, also one that arrives late.
+
+const { hostname } = require('node:os');
+const { BRIEF_MS, Cell } = require('./cell.js');
+const { anyOf, pause, sharedController, stopwatch } = require('./clock.js');
+const { closed, hasCode, withoutEffect } = require('./errors.js');
+const { Session } = require('./session.js');
+
+/** @typedef {import('./cell.js').Options} Options */
+
+/** Resolves when all have settled, or after `ms`. @param {unknown[]} promises @param {number} ms */
+function settled(promises, ms) {
+    const done = new AbortController();
+    Promise.allSettled(promises).then(() => done.abort());
+    return pause(ms, [done.signal]);
+}
+
+class Sessions {
+    #closing = sharedController();
+    /** Aborts when the close begins. */
+    closing = this.#closing.signal;
+    /** @type {Promise<void> | undefined} */
+    #closed;
+    /** Those that the cell may still have. @type {Set<Session>} */
+    all = new Set();
+    /** The work under locks that has not ended. @type {Set<Promise<unknown>>} */
+    running = new Set();
+
+    /** @param {import('./settings.js').Settings} settings */
+    constructor(settings) {
+        this.cell = new Cell(settings, new WeakRef(this));
+    }
+
+    /**
+     * Runs `call` with a signal that also aborts when the close begins.
+     * @template T @param {AbortSignal | undefined} given @param {(signal: AbortSignal) => Promise<T>} call
+     */
+    async untilClosing(given, call) {
+        const { signal, unlink } = anyOf(given, this.closing);
+        try {
+            signal.throwIfAborted();
+            return await call(signal);
+        } finally {
+            unlink();
+        }
+    }
+
+    /** @param {Options} options */
+    async open({ signal, isBackground, leftMs }, name = this.cell.settings.name) {
+        const host =
+            hostname()
+                .replace(/[^!-~]/g, '')
+                .slice(0, 64) || 'unknown';
+        const body = { client: name.slice(0, 128), leaseMs: this.cell.settings.leaseMs };
+        const elapsed = stopwatch();
+        const ended = new AbortController();
+        signal?.throwIfAborted();
+        // The signal does not cancel the request, because nobody could then close the session that it opens.
+        const opening = this.cell
+            .request('POST', '/v1/sessions', {
+                body,
+                headers: { 'lockservice-host': host },
+                isBackground: true,
+                leftMs,
+            })
+            .then((reply) => new Session(this, reply.json.session, elapsed));
+        Promise.allSettled([opening]).then(() => ended.abort());
+        await pause(Infinity, [signal, ended.signal], isBackground);
+        if (signal?.aborted) {
+            Promise.allSettled([opening.then((unwanted) => unwanted.close(true))]);
+            throw signal.reason;
+        }
+        return opening.catch((error) => Promise.reject(withoutEffect(error)));
+    }
+
+    /**
+     * Sends a request of the program. If the cell refuses its sequencer, the work knows of that loss.
+     * @param {string} method @param {string} path @param {Options} options
+     */
+    async request(method, path, options) {
+        try {
+            return await this.cell.request(method.toUpperCase(), path, options);
+        } catch (error) {
+            const sent = Object.values(options.headers ?? {});
+            for (const { work } of hasCode(error, 'sequencer-invalid') ? this.all : []) {
+                if (work && sent.includes(work.acquired.grant.sequencer)) work.isTold = true;
+            }
+            throw error;
+        }
+    }
+
+    close() {
+        return (this.#closed ??= this.#close());
+    }
+
+    async #close() {
+        const { timeoutMs } = this.cell.settings;
+        const elapsed = stopwatch();
+        this.#closing.abort(closed());
+        this.all.forEach((each) => (each.isReliedOn ? each.tell('the client is closed') : each.close(true)));
+        if (this.running.size > 0) await settled([...this.running], timeoutMs);
+
+        this.cell.refuseCalls();
+        // If the work has not stopped, its lease runs out.
+        [...this.all].filter((each) => !each.work).forEach((each) => each.close(true));
+        const releases = [...this.all].map((each) => each.deleted);
+        await settled(releases, Math.max(BRIEF_MS, timeoutMs - elapsed()));
+        this.cell.stop();
+    }
+}
+
+module.exports = { Sessions };

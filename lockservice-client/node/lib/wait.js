@@ -1,0 +1,61 @@
+'use strict';
+// The wait for a lock, in as many sessions as that takes.
+
+const { pathOf } = require('./cell.js');
+const { backoffMs, pause, stopwatch } = require('./clock.js');
+const { hasCode, unavailable, withoutEffect } = require('./errors.js');
+
+/**
+ * @param {import('./sessions.js').Sessions} sessions @param {string} name @param {import('./index.d.ts').LockOptions} options
+ * @param {boolean} isCandidate also waits for a cell that the client has never reached
+ * @returns {Promise<import('./work.js').Acquired>}
+ */
+function acquire(sessions, name, options, isCandidate) {
+    const { waitMs = Infinity, shared, note, lockDelayMs } = options;
+    if (options.retryOnError) throw new TypeError('retryOnError is only for elect; leave it out for a lock');
+    const { cell } = sessions;
+    const path = pathOf('locks', name);
+    const fields = { mode: shared ? 'shared' : 'exclusive', note, lockDelayMs };
+    const elapsed = stopwatch();
+    // A cell that answers writes is only busy or far away.
+    const leftMs = () => cell.answerMs() - Math.min(elapsed() - (waitMs > 0 ? waitMs : 0), cell.sinceWriteMs());
+    return sessions.untilClosing(options.signal, async (signal) => {
+        /** @type {import('./session.js').Session | undefined} */
+        let session;
+        for (let failures = 0; ;) {
+            try {
+                if (!session || session.ended.aborted) {
+                    session?.close(true);
+                    session = await sessions.open({ signal, leftMs });
+                }
+                const asking = session;
+                asking.wasGranted = false;
+                // The queue entry stays after this request, and a keep-alive brings the news of the grant.
+                const body = elapsed() < waitMs ? { ...fields, waitMs: 1, keepPlace: true } : fields;
+                const reply = await session.request('PUT', path, { body, signal, leftMs });
+                session.setQueued(reply.status === 202);
+                if (reply.status !== 202) {
+                    await session.rely(signal, leftMs());
+                    return { session, grant: reply.json };
+                }
+                failures = 0;
+                await session.until(() => asking.wasGranted, waitMs - elapsed(), signal);
+            } catch (error) {
+                // The node is missing only if somebody has deleted it during the request.
+                const passes = cell.isTemporary(error) || hasCode(error, 'no-such-node');
+                const goesOn = passes && (isCandidate || cell.wasAccepted) && elapsed() < waitMs;
+                if (!goesOn || signal.aborted) {
+                    // A cell that has not answered must not keep the program running.
+                    session?.close(!signal.aborted && hasCode(error, 'unavailable', 'outcome-unknown'));
+                    signal.throwIfAborted();
+                    throw hasCode(error, 'session-expired', 'no-such-node') ? unavailable(error) : withoutEffect(error);
+                }
+                if (hasCode(error, 'session-expired')) session?.close(true);
+                cell.settings.log(`still waiting for ${name}: ${error}`);
+                await pause(Math.min(backoffMs(++failures), waitMs - elapsed()), [signal]);
+            }
+        }
+    });
+}
+
+module.exports = { acquire };
