@@ -8,7 +8,11 @@ const { setFlagsFromString } = require('node:v8');
 const { runInNewContext } = require('node:vm');
 const { Client, OutcomeUnknownError } = require('../lib/index.js');
 
-const client = new Client({ leaseMs: Number(process.argv[2]), timeoutMs: Number(process.argv[3]) });
+const client = new Client({
+    leaseMs: Number(process.argv[2]),
+    timeoutMs: Number(process.argv[3]),
+    discoverReplicas: process.env.DRIVER_DISCOVERS === '1',
+});
 const ended = new AbortController();
 const { signal } = ended;
 

@@ -12,7 +12,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import lockservice
 
-client = lockservice.Client(lease=int(sys.argv[1]) / 1000, timeout=int(sys.argv[2]) / 1000)
+client = lockservice.Client(
+    lease=int(sys.argv[1]) / 1000,
+    timeout=int(sys.argv[2]) / 1000,
+    discover_replicas=os.environ.get("DRIVER_DISCOVERS") == "1",
+)
 
 
 def say(line: str) -> None:

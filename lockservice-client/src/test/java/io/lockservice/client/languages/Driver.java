@@ -43,6 +43,9 @@ import java.util.regex.Pattern;
  * close                          shuts the client down
  * </pre>
  *
+ * <p>The scenarios put their faults between a driver and the addresses that it is given. So a library learns other replicas only if the
+ * variable DRIVER_DISCOVERS is 1.
+ *
  * <p>The driver of lockctl has only work, elect, register, follow, read, watch and close. It prints no result for register.
  */
 final class Driver implements AutoCloseable {

@@ -37,11 +37,10 @@ final class JavaDriver {
     private volatile @Nullable Hold held;
 
     private JavaDriver(long leaseMs, long timeoutMs) {
-        // The scenarios put their faults between the driver and the addresses that it is given.
         cell = LockService.builder()
                 .lease(Duration.ofMillis(leaseMs))
                 .timeout(Duration.ofMillis(timeoutMs))
-                .discoverReplicas(false)
+                .discoverReplicas("1".equals(System.getenv("DRIVER_DISCOVERS")))
                 .connect();
     }
 
