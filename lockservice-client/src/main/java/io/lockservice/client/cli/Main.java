@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import io.lockservice.client.cli.program.StopSignal;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.StandardInput;
 import io.lockservice.client.cli.shell.StandardOutput;
@@ -38,7 +39,7 @@ public final class Main {
         // Commands report failures themselves, in one line, so turn off all log messages.
         ALL.setLevel(Level.OFF);
         Libraries.CLIENT.trust();
-        FatalSignals.exitInOrder();
+        StopSignal.includeFatalSignals();
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Console console =
                 new Console(StandardInput.open(), new StandardOutput(), err, System.getenv(), Ansi.AUTO.enabled());

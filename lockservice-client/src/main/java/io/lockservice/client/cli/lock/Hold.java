@@ -227,7 +227,7 @@ final class Hold implements AutoCloseable {
     private synchronized void stopProgram() {
         GuardedProgram running = program;
         if (running != null) {
-            running.stop();
+            running.stopInOrder();
         }
     }
 

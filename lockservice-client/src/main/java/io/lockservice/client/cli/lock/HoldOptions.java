@@ -39,6 +39,12 @@ final class HoldOptions {
     private @Nullable Double graceSeconds;
 
     @Option(
+            names = "--stop-timeout",
+            paramLabel = "SECONDS",
+            description = "time between TERM and KILL while the lock is safe; default 30, or --grace if you give that")
+    private @Nullable Double stopSeconds;
+
+    @Option(
             names = "--note",
             paramLabel = "TEXT",
             description = "text that others see with the lock; default: the name of the program")
@@ -65,6 +71,13 @@ final class HoldOptions {
     }
 
     Margins margins() {
+        Margins margins = marginsOfGrace();
+        return stopSeconds == null
+                ? margins
+                : margins.withStopMs(Durations.ms("--stop-timeout", stopSeconds, 0, LONGEST_LEASE_SECONDS));
+    }
+
+    private Margins marginsOfGrace() {
         long leaseMs = leaseMs();
         if (graceSeconds == null) {
             return Margins.of(leaseMs);
@@ -74,7 +87,7 @@ final class HoldOptions {
             throw CommandFailure.usage("--grace is too long for a lease of " + Durations.text(leaseMs)
                     + "; use at most " + Durations.text(Margins.longestGraceMs(leaseMs)) + ", or a longer --lease");
         }
-        return Margins.of(leaseMs, graceMs);
+        return Margins.of(leaseMs, graceMs).withStopMs(graceMs);
     }
 
     LockOptions lock() {

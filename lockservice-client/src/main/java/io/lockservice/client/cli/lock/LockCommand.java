@@ -24,10 +24,13 @@ import picocli.CommandLine.Option;
                     + " LOCKSERVICE_CELL and LOCKSERVICE_RUN. If the lock may be lost, COMMAND and the processes that it has"
                     + " started are stopped (TERM, then KILL) before anyone else can get the lock, and the exit status is not 0.",
             "Without --wait, lockctl waits through outages, and joins the end of the queue again if its"
-                    + " session expires. KILL comes after --grace, but at the latest half a second before the lease"
+                    + " session expires. If the lock may be lost, KILL comes after --grace, but at the latest half a second before the lease"
                     + " ends, or a tenth of the lease if that is less. --lease and --min-hold take up to a day, and"
                     + " --lock-delay up to a minute.",
-            "Ctrl-C, TERM, HUP, USR1 and ALRM stop COMMAND too. lockctl then releases the lock, and"
+            "Ctrl-C, TERM, HUP, USR1 and ALRM stop COMMAND too: it gets TERM, unless the signal has reached it already."
+                    + " lockctl keeps the lock until all processes have ended, and sends KILL after --stop-timeout."
+                    + " After a second Ctrl-C, or once the lock may be lost, only --grace is left."
+                    + " lockctl then releases the lock, and"
                     + " returns 128 plus the signal's number. If the cell does not answer within 5 s, the lock stays"
                     + " until the lease ends. Java keeps QUIT and USR2 for itself, so send those to COMMAND. As the"
                     + " first process of a container, lockctl also stops orphans, which remain as zombies without"
@@ -44,7 +47,7 @@ import picocli.CommandLine.Option;
                     + " shares its semaphore with Java's DistributedSemaphore. "
                     + "While the semaphore is in use, a call with another number of permits"
                     + " fails at once with status 1, whatever -E says.",
-            "`lockctl elect` and `lockctl register` pass arguments and streams to COMMAND in the same way."
+            "`lockctl elect` and `lockctl register` pass arguments, streams and signals to COMMAND in the same way."
         })
 public final class LockCommand extends CellCommand {
     private static final double LONGEST_WAIT_SECONDS = 1e9;

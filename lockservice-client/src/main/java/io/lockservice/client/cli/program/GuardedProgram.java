@@ -19,11 +19,6 @@ public final class GuardedProgram {
     /** Timers do not count the time in which the machine was suspended, but the lease does. */
     private static final long LONGEST_LOOK_MS = 250;
 
-    private static final long STOP_LOOK_MS = 20;
-
-    /** How long a process may take to end after KILL before the user is told. */
-    private static final long KILL_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final List<String> command;
     private final Map<String, String> environment;
     private final Guard guard;
@@ -32,6 +27,7 @@ public final class GuardedProgram {
     private final CompletableFuture<Void> lost;
     private final Processes processes = new Processes();
     private volatile Process process;
+    private volatile Witness witness;
     private volatile boolean stopped;
     private @Nullable Console console;
 
@@ -49,8 +45,8 @@ public final class GuardedProgram {
         this.loop = loop;
         this.margins = margins;
         this.lost = lost;
-        this.process = Launch.start(command, this.environment);
-        processes.add(process.toHandle());
+        this.witness = new Witness();
+        this.process = launch();
     }
 
     /** Decides how long the program may run. Called on the threads that wait for the program or stop it. */
@@ -79,7 +75,7 @@ public final class GuardedProgram {
         return new GuardedProgram(command, environment, guard, loop, margins, lost);
     }
 
-    /** Sets where to report processes that cannot be stopped. */
+    /** Sets where to report processes that are slow to stop, or are killed. */
     public synchronized void reportTo(Console target) {
         console = target;
     }
@@ -87,8 +83,8 @@ public final class GuardedProgram {
     /** Starts the program again after it has ended, unless it was stopped. What earlier runs have left behind still belongs to it. */
     public synchronized void restart() {
         if (!stopped) {
-            process = Launch.start(command, environment);
-            processes.add(process.toHandle());
+            replaceWitness();
+            process = launch();
         }
     }
 
@@ -109,10 +105,11 @@ public final class GuardedProgram {
 
     /** Waits after the program has ended. If it may no longer run, stops what it has left behind, and returns early. */
     public void linger(long ms) throws InterruptedException {
+        replaceWitness();
         guardUntil(new CompletableFuture<Boolean>().completeOnTimeout(true, ms, TimeUnit.MILLISECONDS));
     }
 
-    /** Whether {@link #stop} was called. */
+    /** Whether a stop has begun. */
     public boolean isStopped() {
         return stopped;
     }
@@ -128,35 +125,42 @@ public final class GuardedProgram {
      * its processes have ended. Thread-safe; further calls have no effect.
      */
     public synchronized void stop() {
-        if (stopped) {
-            return;
+        if (!stopped) {
+            beginStop().atOnce(process.toHandle(), witness);
         }
+    }
+
+    /** The same, but while the guard allows it, the program has the stop timeout, and can stop its children itself. */
+    public synchronized void stopInOrder() {
+        if (!stopped) {
+            beginStop().inOrder(process.toHandle(), witness);
+        }
+    }
+
+    private Stop beginStop() {
         stopped = true;
-        long graceEndNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(margins.graceMs());
-        // Search first: some processes can be found only while their parent lives. Processes that start later get no
-        // TERM, because they may be how the program cleans up.
-        processes.search().forEach(ProcessHandle::destroy);
-        boolean interrupted = false;
-        while (graceLeftMs(graceEndNanos) > 0 && !hasEnded()) {
-            interrupted |= !slept(Math.min(STOP_LOOK_MS, graceLeftMs(graceEndNanos)));
-        }
-        long killedNanos = loop.nanoTime();
-        boolean isReported = false;
-        do {
-            // The search takes a while on a large machine, and the lease is about to end.
-            processes.running().forEach(ProcessHandle::destroyForcibly);
-            List<ProcessHandle> left = processes.search();
-            left.forEach(ProcessHandle::destroyForcibly);
-            if (!left.isEmpty()) {
-                if (!isReported && loop.nanoTime() - killedNanos > KILL_NANOS) {
-                    isReported = true;
-                    report(left);
-                }
-                interrupted |= !slept(isReported ? LONGEST_LOOK_MS : STOP_LOOK_MS);
+        return new Stop(processes, guard, loop, margins, console == null ? unheard -> {} : console::note);
+    }
+
+    private Process launch() {
+        try {
+            Process started = Launch.start(command, environment);
+            processes.add(started.toHandle());
+            if (witness.wasKilled()) {
+                // That signal may have come before the program was there.
+                replaceWitness();
             }
-        } while (!hasEnded());
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+            return started;
+        } catch (RuntimeException failure) {
+            witness.dismiss();
+            throw failure;
+        }
+    }
+
+    private synchronized void replaceWitness() {
+        if (!stopped) {
+            witness.dismiss();
+            witness = new Witness();
         }
     }
 
@@ -165,13 +169,18 @@ public final class GuardedProgram {
         boolean isAllowed = false;
         try {
             while (!end.isDone()) {
-                long leftMs = guard.remainingMs() - margins.termMs();
-                if (leftMs <= 0) {
+                if (witness.isStale() && !StopSignal.RECEIVED.isDone()) {
+                    replaceWitness();
+                }
+                if (safeMs() <= 0) {
                     return false;
                 }
-                Await.isDone(change, Math.min(leftMs, LONGEST_LOOK_MS));
+                Await.isDone(change, Math.min(safeMs(), LONGEST_LOOK_MS));
             }
-            isAllowed = guard.isHeld();
+            if (guard.isHeld()) {
+                awaitOwnSignal();
+                isAllowed = true;
+            }
             return isAllowed;
         } finally {
             if (!isAllowed) {
@@ -180,32 +189,18 @@ public final class GuardedProgram {
         }
     }
 
-    private long graceLeftMs(long endNanos) {
-        return Math.min(
-                TimeUnit.NANOSECONDS.toMillis(endNanos - loop.nanoTime()), guard.exclusiveMs() - margins.killMs());
-    }
-
-    /** The last processes that were known may have started others. */
-    private boolean hasEnded() {
-        return processes.running().isEmpty() && processes.search().isEmpty();
-    }
-
-    private void report(List<ProcessHandle> left) {
-        if (console != null) {
-            console.note(
-                    "waiting for the processes "
-                            + left.stream().map(ProcessHandle::pid).toList()
-                            + " of the command, which KILL does not end; if they belong to another user, end them as that user");
+    /** A signal to the whole group can end the program before this process has noticed it. That is no end by itself. */
+    private void awaitOwnSignal() throws InterruptedException {
+        if (!StopSignal.RECEIVED.isDone()) {
+            witness.dismiss();
+            Await.isDone(witness.signal(), Math.min(safeMs(), Witness.LONGEST_GAP_MS));
+            if (witness.wasKilled()) {
+                Await.isDone(StopSignal.RECEIVED, Math.min(safeMs(), Witness.LONGEST_GAP_MS));
+            }
         }
     }
 
-    private static boolean slept(long ms) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(ms);
-            return true;
-        } catch (InterruptedException e) {
-            // The program is already being stopped, and that must be completed.
-            return false;
-        }
+    private long safeMs() {
+        return guard.remainingMs() - margins.termMs();
     }
 }

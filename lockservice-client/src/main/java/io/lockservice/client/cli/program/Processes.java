@@ -1,9 +1,5 @@
 package io.lockservice.client.cli.program;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All processes that a program has started. A process whose parent has ended is no longer a descendant of the program, so each also
@@ -59,17 +54,20 @@ final class Processes {
 
     /** Looks at all processes of the machine, and returns those of the program that have not ended. */
     List<ProcessHandle> search() {
-        Stat own = Stat.of(SELF);
+        ProcessState own = ProcessState.of(SELF);
         Map<Long, List<ProcessHandle>> children = new HashMap<>();
         Map<ProcessHandle, Long> marked = new HashMap<>();
         ProcessHandle.allProcesses().forEach(each -> {
             long parent = each.parent().map(ProcessHandle::pid).orElse(0L);
             children.computeIfAbsent(parent, none -> new ArrayList<>()).add(each);
-            Stat stat = own == null ? null : Stat.of(each);
+            ProcessState state = ProcessState.of(each);
             boolean isAdopted = ADOPTS && parent == SELF.pid() && !strangers.contains(each);
             // Older processes are left alone: reading the environment of one that hangs in the kernel would hang, too.
-            if (own != null && stat != null && stat.startTicks() >= own.startTicks() && (isAdopted || hasMark(each))) {
-                marked.put(each, stat.startTicks());
+            if (own.isKnown()
+                    && state.isKnown()
+                    && state.startTicks() >= own.startTicks()
+                    && (isAdopted || state.environment().contains(mark))) {
+                marked.put(each, state.startTicks());
             }
         });
         marked.keySet().stream()
@@ -87,42 +85,13 @@ final class Processes {
         return running();
     }
 
-    private boolean hasMark(ProcessHandle process) {
-        return read(process, "environ").contains(mark);
+    /** Whether all processes have ended. The last ones that were known may have started others. */
+    boolean haveEnded() {
+        return running().isEmpty() && search().isEmpty();
     }
 
     /** For Java, a process is alive until its parent has asked for its status. Some parents never do. */
     private static boolean hasEnded(ProcessHandle process) {
-        Stat stat = Stat.of(process);
-        return !process.isAlive() || (stat != null && stat.isZombie());
-    }
-
-    /** Returns nothing if the process is gone or belongs to another user, and on systems other than Linux. */
-    private static String read(ProcessHandle process, String file) {
-        try {
-            byte[] bytes = Files.readAllBytes(Path.of("/proc", Long.toString(process.pid()), file));
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        } catch (IOException unreadable) {
-            return "";
-        }
-    }
-
-    /** What Java does not tell about a process; see proc_pid_stat(5). */
-    private record Stat(boolean isZombie, long startTicks) {
-        // Counted from the field after the name, which may itself have spaces and brackets.
-        private static final int STATE = 0;
-        private static final int THREADS = 17;
-        private static final int START = 19;
-
-        static @Nullable Stat of(ProcessHandle process) {
-            String line = read(process, "stat");
-            String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", -1);
-            if (fields.length <= START) {
-                return null;
-            }
-            // The state is that of the first thread, which may end before the others.
-            boolean isZombie = fields[STATE].equals("Z") && Integer.parseInt(fields[THREADS]) <= 1;
-            return new Stat(isZombie, Long.parseLong(fields[START]));
-        }
+        return ProcessState.of(process).isZombie() || !process.isAlive();
     }
 }

@@ -1,5 +1,7 @@
 package io.lockservice.client.cli.program;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -7,26 +9,38 @@ import java.util.concurrent.TimeUnit;
  * are still running.
  */
 public final class StopSignal {
-    private static final int FIRST_SIGNAL = 128;
+    /** Completes when this process has begun to stop, before any action runs. */
+    static final CompletableFuture<Void> RECEIVED = new CompletableFuture<>();
+
+    /** Java keeps USR2 and QUIT for itself. */
+    private static final List<String> FATAL = List.of("USR1", "ALRM", "VTALRM", "XCPU");
+
     private static final long DELAY_MS = 100;
 
     private final Thread hook;
-    private volatile boolean received;
 
     /** Starts waiting for a signal. */
     public StopSignal(Runnable action) {
         this.hook = new Thread(
                 () -> {
-                    received = true;
+                    RECEIVED.complete(null);
                     action.run();
                 },
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
+    /**
+     * Lets more signals end the process as TERM does. They would end it without its shutdown hooks, and a command would run on without its
+     * lock.
+     */
+    public static void includeFatalSignals() {
+        FATAL.forEach(name -> Signals.handle(name, number -> System.exit(Signals.STATUS_BASE + number)));
+    }
+
     /** Throws if the signal was received. The action cleans up then. */
     public void check() throws InterruptedException {
-        if (received) {
+        if (RECEIVED.isDone()) {
             throw new InterruptedException("stopped by a signal");
         }
     }
@@ -36,7 +50,7 @@ public final class StopSignal {
      * process, so this process may receive it a little later.
      */
     public void checkAfter(int status) throws InterruptedException {
-        if (status > FIRST_SIGNAL) {
+        if (status > Signals.STATUS_BASE) {
             TimeUnit.MILLISECONDS.sleep(DELAY_MS);
         }
         check();

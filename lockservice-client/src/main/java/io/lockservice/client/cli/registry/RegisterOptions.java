@@ -9,6 +9,7 @@ import io.lockservice.text.HostAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /** The options for registering an instance. */
 final class RegisterOptions {
     private static final double LONGEST_SECONDS = 86_400;
+    private static final Margins MARGINS = new Margins(5_000, 0);
 
     @Parameters(index = "0", paramLabel = "SERVICE", description = "the name of the service")
     private String service = "";
@@ -62,10 +64,10 @@ final class RegisterOptions {
     private double leaseSeconds = 12;
 
     @Option(
-            names = "--grace",
+            names = {"--stop-timeout", "--grace"},
             paramLabel = "SECONDS",
-            description = "time between TERM and KILL if lockctl is stopped; default 5")
-    private double graceSeconds = 5;
+            description = "time between TERM and KILL if lockctl is stopped; default 30")
+    private @Nullable Double stopSeconds;
 
     @Option(
             names = "--drain-time",
@@ -109,7 +111,9 @@ final class RegisterOptions {
     }
 
     Margins margins() {
-        return new Margins(Durations.ms("--grace", graceSeconds, 0, LONGEST_SECONDS), 0);
+        return stopSeconds == null
+                ? MARGINS
+                : MARGINS.withStopMs(Durations.ms("--stop-timeout or --grace", stopSeconds, 0, LONGEST_SECONDS));
     }
 
     long drainMs() {

@@ -131,7 +131,7 @@ final class RegisteredProgram implements AutoCloseable {
         }
         goodbye();
         if (running != null) {
-            running.stop();
+            running.stopInOrder();
         }
     }
 

@@ -5,6 +5,7 @@ import io.lockservice.client.cli.program.GuardedProgram;
 import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.cli.program.StopSignal;
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import java.util.List;
 import java.util.Map;
@@ -12,16 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The command that runs after the file has changed. It has a time limit, because no update happens while it runs. */
-record Reload(List<String> command, long timeoutMs, Loop loop) {
+record Reload(List<String> command, long timeoutMs, Loop loop, Console console) {
     private static final Margins MARGINS = new Margins(2_000, 0);
 
     /** Runs the command to its end. Throws a {@link CommandFailure} unless it succeeds. */
     void run() throws InterruptedException {
         Deadline deadline = new Deadline(loop, loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
-        GuardedProgram program =
-                GuardedProgram.start(command, Map.of(), deadline, loop, MARGINS, new CompletableFuture<>());
-        StopSignal signal = new StopSignal(program::stop);
+        // The signal's action is there before the command, or an early signal would leave the command running.
+        CompletableFuture<Runnable> stop = new CompletableFuture<>();
+        StopSignal signal = new StopSignal(() -> stop.join().run());
         try {
+            GuardedProgram program =
+                    GuardedProgram.start(command, Map.of(), deadline, loop, MARGINS, new CompletableFuture<>());
+            program.reportTo(console);
+            stop.complete(program::stopInOrder);
             if (!program.await()) {
                 throw failure("was stopped after " + Durations.text(timeoutMs) + " (see --command-timeout)");
             }
@@ -30,6 +35,7 @@ record Reload(List<String> command, long timeoutMs, Loop loop) {
                 throw failure("has failed with exit status " + program.status());
             }
         } finally {
+            stop.complete(() -> {});
             signal.ignore();
         }
     }

@@ -100,7 +100,7 @@ public final class RenderCommand extends CellCommand {
         if (Files.exists(target) && Files.isSameFile(source, target)) {
             throw CommandFailure.usage("the file would replace its template; name another one");
         }
-        Reload reload = command.isEmpty() ? null : new Reload(command, commandMs, client.loop());
+        Reload reload = command.isEmpty() ? null : new Reload(command, commandMs, client.loop(), console());
         Renderer renderer = new Renderer(template, sources, file, reload, console(), client.loop());
         if (once) {
             sources.load();
