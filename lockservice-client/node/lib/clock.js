@@ -44,17 +44,16 @@ function anyOf(...signals) {
  */
 function pause(ms, signals, isBackground = false) {
     return new Promise((resolve) => {
-        const { signal, unlink } = anyOf(...signals);
+        if (signals.some((each) => each?.aborted)) return resolve();
         const end = () => {
             clearTimeout(timer);
-            unlink();
+            signals.forEach((each) => each?.removeEventListener('abort', end));
             resolve();
         };
         // Node takes a longer time for 1 ms.
         const timer = setTimeout(end, Math.max(0, Math.min(ms, 2 ** 31 - 1)));
         if (isBackground) timer.unref();
-        if (signal.aborted) end();
-        signal.addEventListener('abort', end);
+        signals.forEach((each) => each?.addEventListener('abort', end));
     });
 }
 
