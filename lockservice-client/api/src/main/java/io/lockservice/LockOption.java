@@ -24,4 +24,12 @@ public interface LockOption {
     static LockOption lockDelay(Duration delay) {
         return new Options.LockDelay(delay);
     }
+
+    /**
+     * Keeps the program a candidate if its work throws. The client logs the error, hands over, pauses for up to 30 s, and queues again. Use
+     * it for a service that should always have a leader. Only for elections.
+     */
+    static LockOption retryOnError() {
+        return new Options.RetryOnError();
+    }
 }

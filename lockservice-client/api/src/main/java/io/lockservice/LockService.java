@@ -63,7 +63,7 @@ public interface LockService extends AutoCloseable {
      * Same as {@link #lock}, but waits at most this long for other holders. {@link Duration#ZERO} takes the lock only if it is free.
      *
      * @throws LockBusyException if the lock was not free in time
-     * @throws UnavailableException if the cell does not answer. That can take longer than {@code wait}
+     * @throws UnavailableException if the cell has not answered about two seconds after the end of {@code wait}
      */
     Hold tryLock(String name, Duration wait, LockOption... options) throws InterruptedException;
 
@@ -74,12 +74,14 @@ public interface LockService extends AutoCloseable {
      * {@link Hold#waitLost()}.
      *
      * <p>If the leadership is lost, the client interrupts the work. Once the work has ended, the program rejoins the election. An exception
-     * that the work throws after the loss is logged, not rethrown.
+     * that the work throws after the loss is logged, not rethrown. So is a temporary failure of a call to the cell, such as an
+     * {@link UnavailableException}, also as the cause of another exception: the program hands over, and rejoins after a short pause.
      *
      * <p>The candidacy ends when:
      *
      * <ul>
-     *   <li>the work returns or throws while the program is still the leader;
+     *   <li>the work returns while the program is still the leader;
+     *   <li>the work throws any other exception while the program leads, unless you pass {@link LockOption#retryOnError};
      *   <li>the calling thread is interrupted; or
      *   <li>the client is {@linkplain #close closed}, in which case this call returns normally.
      * </ul>
@@ -185,8 +187,9 @@ public interface LockService extends AutoCloseable {
     AsyncLockService async();
 
     /**
-     * Shuts the client down. The shutdown tells holders and leaders that their locks are lost, waits for them to stop, and then ends all
-     * locks, registrations and watches. Later calls fail with the code {@code closed}.
+     * Shuts the client down. The shutdown tells holders and leaders that their locks are lost, and ends waits, registrations and
+     * watches. Reads and writes still work until the holders have stopped, so that they can save their state. Then the client releases
+     * the locks, and all calls fail with the code {@code closed}.
      *
      * <p>The client keeps renewing the lease while it waits for the program to close each {@link Hold}. The wait depends on who took the
      * lock:
@@ -197,7 +200,7 @@ public interface LockService extends AutoCloseable {
      *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}.
      * </ul>
      *
-     * <p>If a hold is not closed in time, the client releases nothing and lets the lease expire.
+     * <p>If a hold is not closed in time, its lock stays until the lease expires.
      *
      * <p>This method blocks for at most 10 s, even if the shutdown takes longer. If called on an event loop, from a listener or from a
      * leader's work, it starts the shutdown and returns at once.

@@ -293,6 +293,15 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
+     * By how many percent the cell's clock may be faster than this client's.
+     *
+     * @hidden
+     */
+    public int driftPercent() {
+        return settings.driftPercent();
+    }
+
+    /**
      * Whether the client is below its limit of waiting calls, so that another long poll would be sent at once. Call this on the
      * {@link #loop}.
      *
@@ -432,7 +441,9 @@ public final class LockServiceClient implements AutoCloseable {
             long leftMs = 0;
             for (Session session : sessions) {
                 if (session.hasUnfinishedWork()) {
-                    leftMs = Math.max(leftMs, settings.operationTimeoutMs());
+                    // After its wait for the work, a recipe releases the locks that are not in use.
+                    leftMs = Math.max(
+                            leftMs, settings.operationTimeoutMs() + retries().patienceMs());
                 } else {
                     session.stopRenewal();
                 }

@@ -17,6 +17,8 @@ public final class Options {
 
     public record LockDelay(Duration delay) implements LockOption {}
 
+    public record RetryOnError() implements LockOption {}
+
     public record IfVersion(String version) implements WriteOption {}
 
     public record IfMissing() implements WriteOption {}

@@ -8,6 +8,7 @@ import io.vertx.core.Promise;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ final class Callbacks {
     }
 
     /** One leadership. {@code onFailure} runs on the loop if the candidate throws. */
-    Term term(Leadership leadership, Runnable onFailure) {
+    Term term(Leadership leadership, Consumer<Throwable> onFailure) {
         return new Term(leadership, onFailure);
     }
 
@@ -43,13 +44,13 @@ final class Callbacks {
     /** One call of {@link Candidate#elected} and the matching call of {@link Candidate#revoked}. */
     final class Term {
         private final Leadership leadership;
-        private final Runnable onFailure;
+        private final Consumer<Throwable> onFailure;
         private java.util.concurrent.@Nullable Future<?> elected;
         private volatile boolean ending;
         private boolean usesThread;
         private boolean told;
 
-        private Term(Leadership leadership, Runnable onFailure) {
+        private Term(Leadership leadership, Consumer<Throwable> onFailure) {
             this.leadership = leadership;
             this.onFailure = onFailure;
         }
@@ -62,7 +63,7 @@ final class Callbacks {
             usesThread = true;
             // There may be too little memory to start the thread.
             if (!UserCode.run("the thread of a leader", () -> elected = thread.submit(this::elect))) {
-                loop.execute(onFailure);
+                onFailure.accept(new IllegalStateException("the thread of the leader could not start"));
             }
         }
 
@@ -109,19 +110,18 @@ final class Callbacks {
                 return;
             }
             told = true;
-            if (!call("the leader's work for " + leadership.name(), this::work)) {
-                loop.execute(onFailure);
-            }
+            call("the leader's work for " + leadership.name(), this::work);
         }
 
-        private void work() throws Exception {
+        private void work() {
             try {
                 candidate.elected(leadership);
-            } catch (InterruptedException e) {
-                if (!ending) {
-                    throw e;
+            } catch (Throwable failure) {
+                if (ending && failure instanceof InterruptedException) {
+                    LOG.log(System.Logger.Level.DEBUG, "the leader's work was interrupted", failure);
+                } else {
+                    loop.execute(() -> onFailure.accept(failure));
                 }
-                LOG.log(System.Logger.Level.DEBUG, "the leader's work was interrupted", e);
             }
         }
 
@@ -131,10 +131,10 @@ final class Callbacks {
             }
         }
 
-        private boolean call(String what, UserCode.Code code) {
+        private void call(String what, UserCode.Code code) {
             caller = Thread.currentThread();
             try {
-                return UserCode.run(what, code);
+                UserCode.run(what, code);
             } finally {
                 caller = null;
             }

@@ -1,9 +1,7 @@
 package io.lockservice.client.election;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
@@ -12,10 +10,9 @@ import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
-import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
-import io.lockservice.client.lock.LockRequest;
+import io.lockservice.client.lock.LockWait;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
@@ -42,39 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the session is not renewed in time, the leadership ends shortly before the lease does, so that the leader has time to stop. This
  * interval is the {@linkplain ElectionOptions#stopMarginMs stop margin}.
- *
- * <table>
- * <caption>States of a candidacy</caption>
- * <tr><th>from</th><th>event</th><th>to</th></tr>
- * <tr><td>OPENING_SESSION</td><td>there is a session, with more than the stop margin left</td><td>QUEUED</td></tr>
- * <tr><td>OPENING_SESSION</td><td>there is a session, with at most the stop margin left</td><td>AWAITING_RENEWAL</td></tr>
- * <tr><td>OPENING_SESSION, QUEUED</td><td>a call fails</td><td>BACKING_OFF</td></tr>
- * <tr><td>AWAITING_RENEWAL</td><td>the session is renewed, or expires</td><td>OPENING_SESSION</td></tr>
- * <tr><td>QUEUED</td><td>the lock is granted</td><td>LEADING</td></tr>
- * <tr><td>QUEUED</td><td>the session expires; or the lock comes too late, and is released</td><td>OPENING_SESSION</td></tr>
- * <tr><td>LEADING</td><td>resigned, lock lost, or the stop margin is reached</td><td>STOPPING</td></tr>
- * <tr><td>LEADING, STOPPING</td><td>the leader's work throws</td><td>STOPPING_AFTER_FAILURE</td></tr>
- * <tr><td>STOPPING</td><td>the candidate has stopped, and the release attempt has finished</td><td>OPENING_SESSION</td></tr>
- * <tr><td>STOPPING_AFTER_FAILURE</td><td>the candidate has stopped, and the release attempt has finished</td><td>BACKING_OFF</td></tr>
- * <tr><td>BACKING_OFF</td><td>the pause is over</td><td>OPENING_SESSION</td></tr>
- * <tr><td>any</td><td>the election, its client or a supplied session is closed; the candidate exits the JVM</td><td>CLOSED</td></tr>
- * </table>
  */
 public final class LeaderElection implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(LeaderElection.class);
-    private static final long FIRST_PAUSE_MS = 500;
-    private static final long MAX_PAUSE_MS = 30_000;
-
-    private enum State {
-        OPENING_SESSION,
-        AWAITING_RENEWAL,
-        QUEUED,
-        LEADING,
-        STOPPING,
-        STOPPING_AFTER_FAILURE,
-        BACKING_OFF,
-        CLOSED
-    }
 
     private final LockServiceClient client;
     private final Loop loop;
@@ -83,17 +50,14 @@ public final class LeaderElection implements AutoCloseable {
     private final Callbacks callbacks;
     private final SessionKeeper sessions;
     private final @Nullable Session borrowedSession;
-    private final Backoff backoff;
+    private final Campaign campaign;
     private final Promise<Void> closeResult = Promise.promise();
     private final Supplier<Future<Void>> clientCloseHook = this::closeOnLoop;
 
-    private State state = State.OPENING_SESSION;
-    private @Nullable LockRequest request;
+    private boolean isClosed;
 
     /** Runs the current leadership. It becomes null once the candidate has stopped and the attempt to release the lock has ended. */
     private volatile @Nullable LeadershipRunner runner;
-
-    private int failures;
 
     LeaderElection(
             LockServiceClient client,
@@ -102,13 +66,19 @@ public final class LeaderElection implements AutoCloseable {
             ElectionOptions options,
             Callbacks callbacks) {
         this.client = client;
-        this.backoff = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.borrowedSession = session;
         this.name = name;
         this.options = options;
         this.callbacks = callbacks;
         this.sessions = new SessionKeeper(client, options.session(), new SessionWatcher());
+        LockOptions lock = LockOptions.exclusive().withNote(options.note()).withOwnActor();
+        this.campaign = new Campaign(
+                sessions,
+                LockWait.Wanted.lock(name, lock, options::effectiveStopMarginMs),
+                Campaign.EndsAt.NO_ERROR,
+                this::lead,
+                LOG);
     }
 
     /** Makes this program a candidate for the node {@code name}, with default options. The election opens sessions as needed. */
@@ -183,7 +153,7 @@ public final class LeaderElection implements AutoCloseable {
      *     HeldLock#release}
      */
     public Future<Void> resign() {
-        return loop.call(this::stopLeading);
+        return loop.call(() -> stopLeading("it resigns"));
     }
 
     /**
@@ -195,7 +165,7 @@ public final class LeaderElection implements AutoCloseable {
         boolean isCallback = UserCode.isCaller();
         // Succeed at once if the caller is a callback and the election is already closing. Otherwise the callback and
         // the shutdown could deadlock, each waiting for the other to finish.
-        return loop.call(() -> state == State.CLOSED && isCallback ? Future.succeededFuture() : closeOnLoop());
+        return loop.call(() -> isClosed && isCallback ? Future.succeededFuture() : closeOnLoop());
     }
 
     /**
@@ -208,17 +178,17 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private Future<Void> closeOnLoop() {
-        if (state == State.CLOSED) {
+        if (isClosed) {
             return closeResult.future();
         }
-        state = State.CLOSED;
+        isClosed = true;
         LeadershipRunner last = runner;
-        Future<Void> stopped = stopLeading();
-        // Cancel the lock request only if the caller supplied the session. A session that the election opened is about
-        // to be closed, which removes the request from the queue anyway.
-        Future<Void> leftQueue =
-                request == null || sessions.ownsSession() ? Future.succeededFuture() : request.cancel();
+        Future<Void> stopped = stopLeading("the candidacy has ended");
+        boolean ownsSession = sessions.ownsSession();
         Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
+        Future<Void> ended = campaign.end();
+        // The end of the election's own session removes the request from the queue anyway.
+        Future<Void> leftQueue = ownsSession ? Future.succeededFuture() : ended;
         Future.join(stopped, leftQueue, sessionClosed).<Void>mapEmpty().onComplete(result -> {
             callbacks.shutdown();
             // Remove the close hook last. If the client is closed during this shutdown, the hook makes the client wait,
@@ -230,12 +200,11 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /** Ends a leadership whose work has failed, so that another candidate can lead. */
-    void onLeaderWorkFailed(Leadership begun) {
+    void onLeaderWorkFailed(Leadership begun, Throwable failure) {
         loop.execute(() -> {
             LeadershipRunner currentRunner = runner;
-            if (currentRunner != null && currentRunner.leadership().equals(begun) && state != State.CLOSED) {
-                state = State.STOPPING_AFTER_FAILURE;
-                currentRunner.end();
+            if (currentRunner != null && currentRunner.leadership().equals(begun)) {
+                currentRunner.fail(failure);
             }
         });
     }
@@ -246,80 +215,30 @@ public final class LeaderElection implements AutoCloseable {
             if (borrowedSession != null) {
                 sessions.borrow(borrowedSession);
             }
-            campaign();
+            campaign.begin();
         });
     }
 
-    private void campaign() {
-        if (state == State.CLOSED) {
-            return;
-        }
-        state = State.OPENING_SESSION;
-        sessions.current().onComplete((session, failure) -> {
-            if (state == State.CLOSED) {
-                return;
-            }
-            if (failure != null) {
-                campaignAfterPause("no session for the election of " + name, failure);
-            } else if (session.remainingMs() <= options.effectiveStopMarginMs(session.leaseMs())) {
-                // The lease is within the stop margin of its end, so a leader elected now would have to stop at once.
-                state = State.AWAITING_RENEWAL;
-            } else {
-                requestLock(session);
-            }
-        });
-    }
-
-    private void requestLock(Session campaignSession) {
-        LockRequest started;
-        try {
-            started = DistributedLock.of(campaignSession)
-                    .request(
-                            name,
-                            LockOptions.exclusive().withNote(options.note()).withOwnActor());
-        } catch (LockServiceException e) {
-            campaignAfterPause(name + " cannot be an election", e);
-            return;
-        }
-        state = State.QUEUED;
-        request = started;
-        started.held().onComplete((lock, failure) -> {
-            request = null;
-            if (lock != null) {
-                startLeading(lock);
-            } else if (failure instanceof SessionExpiredException over) {
-                onSessionEnded(over);
-            } else if (failure != null) {
-                campaignAfterPause("the candidacy for " + name + " was refused", failure);
-            }
-        });
-    }
-
-    /** Continues with a new session if the old one expired. Ends the candidacy if the program closed the session. */
-    private void onSessionEnded(SessionExpiredException over) {
-        if (over.closedHere()) {
-            closeOnLoop();
-        } else {
-            campaign();
-        }
-    }
-
-    private void startLeading(HeldLock lock) {
+    private Future<Boolean> lead(Campaign.Term term) {
+        HeldLock lock = term.lock();
         long marginMs = options.effectiveStopMarginMs(lock.session().leaseMs());
         Leadership leadership = new Leadership(lock, TimeUnit.MILLISECONDS.toNanos(marginMs));
-        if (state == State.CLOSED || !leadership.isLeader()) {
-            lock.release().onComplete(ignored -> campaign());
-            return;
-        }
-        state = State.LEADING;
         LeadershipRunner begun = new LeadershipRunner(
                 leadership,
-                callbacks.term(leadership, () -> onLeaderWorkFailed(leadership)),
-                this::onStopping,
+                callbacks.term(leadership, failure -> onLeaderWorkFailed(leadership, failure)),
+                term,
                 () -> releaseLock(lock));
         runner = begun;
-        begun.over().onComplete(ignored -> onStopped(begun));
+        Future<Boolean> again = begun.over().transform(released -> {
+            runner = null;
+            Throwable failure = begun.failure();
+            if (begun.hasExited()) {
+                closeOnLoop();
+            }
+            return failure == null ? Future.succeededFuture(!isClosed) : Future.failedFuture(failure);
+        });
         begun.begin();
+        return again;
     }
 
     /**
@@ -327,7 +246,7 @@ public final class LeaderElection implements AutoCloseable {
      * saves one write in the cell.
      */
     private Future<Void> releaseLock(HeldLock lock) {
-        if (state != State.CLOSED || lock.session().equals(borrowedSession)) {
+        if (!isClosed || lock.session().equals(borrowedSession)) {
             return lock.release();
         }
         Future<Void> sessionClosed = lock.session().shutdown();
@@ -338,54 +257,13 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /** Ends the leadership, if there is one. */
-    private Future<Void> stopLeading() {
+    private Future<Void> stopLeading(String why) {
         LeadershipRunner currentRunner = runner;
         if (currentRunner == null) {
             return Future.succeededFuture();
         }
-        currentRunner.end();
+        currentRunner.stop(why);
         return currentRunner.over();
-    }
-
-    private void onStopping() {
-        if (state == State.LEADING) {
-            state = State.STOPPING;
-        }
-    }
-
-    private void onStopped(LeadershipRunner ended) {
-        runner = null;
-        if (ended.hasExited()) {
-            closeOnLoop();
-        } else if (state == State.STOPPING_AFTER_FAILURE) {
-            campaignAfterPause("the leader's work failed", null);
-        } else {
-            campaign();
-        }
-    }
-
-    /**
-     * Logs a failure and campaigns again after a pause. The pause grows with each failure, but stays short in two cases:
-     *
-     * <ul>
-     *   <li>The cell did not answer. The failed attempt has already taken a whole operation timeout.
-     *   <li>The cell accepted this client earlier, but now refuses its credentials. They may be renewed at any moment.
-     * </ul>
-     */
-    private void campaignAfterPause(String why, @Nullable Throwable failure) {
-        if (state == State.CLOSED) {
-            return;
-        }
-        state = State.BACKING_OFF;
-        failures++;
-        long pauseMs = backoff.delayMs(failure != null && client.retries().goesOn(failure) ? 1 : failures);
-        String message = why + "; again in " + pauseMs + " ms";
-        if (failure == null) {
-            LOG.log(Backoff.logLevel(failures), message);
-        } else {
-            client.retries().report(LOG, message, failure, failures);
-        }
-        loop.after(pauseMs, this::campaign);
     }
 
     private static Optional<Leader> leaderIn(LockApi.Lock lock) {
@@ -398,28 +276,30 @@ public final class LeaderElection implements AutoCloseable {
         @Override
         public void renewed(Session renewed) {
             LeadershipRunner currentRunner = runner;
-            if (state == State.LEADING && currentRunner != null) {
-                failures = 0;
+            if (currentRunner != null) {
                 currentRunner.renewed();
-            } else if (state == State.AWAITING_RENEWAL) {
-                campaign();
             }
         }
 
         @Override
         public void jeopardy(Session doubtful) {
-            LeadershipRunner currentRunner = runner;
-            if (currentRunner != null
-                    && currentRunner.leadership().lock().session().equals(doubtful)) {
-                currentRunner.end();
-            }
+            lose(doubtful, LeadershipRunner.NOT_RENEWED);
         }
 
         @Override
         public void expired(Session over, SessionExpiredException reason) {
-            jeopardy(over);
-            if (state == State.AWAITING_RENEWAL || reason.closedHere()) {
-                onSessionEnded(reason);
+            if (reason.closedHere()) {
+                closeOnLoop();
+            } else {
+                lose(over, reason.detail());
+            }
+        }
+
+        private void lose(Session session, String why) {
+            LeadershipRunner currentRunner = runner;
+            if (currentRunner != null
+                    && currentRunner.leadership().lock().session().equals(session)) {
+                currentRunner.lose(why);
             }
         }
     }

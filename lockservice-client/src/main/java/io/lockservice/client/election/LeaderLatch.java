@@ -266,7 +266,7 @@ public final class LeaderLatch implements AutoCloseable {
     private void onListenerFailed(Leadership newLeadership) {
         LeaderElection running = election();
         if (running != null) {
-            running.onLeaderWorkFailed(newLeadership);
+            running.onLeaderWorkFailed(newLeadership, new IllegalStateException("a listener of the latch has failed"));
         }
     }
 

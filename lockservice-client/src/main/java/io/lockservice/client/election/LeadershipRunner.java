@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one {@link Leadership}: calls the candidate, ends in time, and releases the lock last. Confined to the loop. */
 final class LeadershipRunner {
+    static final String NOT_RENEWED = "the client could not renew its lease in time";
+
     private static final System.Logger LOG = PlainLog.of(LeaderElection.class);
     private static final int CHECKS_PER_LEASE = 6;
 
@@ -21,22 +23,23 @@ final class LeadershipRunner {
     private final Session session;
     private final Loop loop;
     private final Callbacks.Term term;
-    private final Runnable ending;
+    private final Campaign.Term logged;
     private final Supplier<Future<Void>> release;
     private final Promise<Void> vacant = Promise.promise();
     private final Promise<Void> over = Promise.promise();
     private Loop.@Nullable Timer endTimer;
     private @Nullable Future<Void> candidateStopped;
+    private @Nullable Throwable failure;
     private long checkedNanos;
 
-    /** {@code ending} runs when the leadership ends, for whatever reason. {@code release} frees the lock in the cell. */
-    LeadershipRunner(Leadership leadership, Callbacks.Term term, Runnable ending, Supplier<Future<Void>> release) {
+    /** {@code release} frees the lock in the cell. */
+    LeadershipRunner(Leadership leadership, Callbacks.Term term, Campaign.Term logged, Supplier<Future<Void>> release) {
         this.leadership = leadership;
         this.lock = leadership.lock();
         this.session = lock.session();
         this.loop = session.client().loop();
         this.term = term;
-        this.ending = ending;
+        this.logged = logged;
         this.release = release;
         this.checkedNanos = loop.nanoTime();
     }
@@ -63,7 +66,7 @@ final class LeadershipRunner {
     void begin() {
         armEndTimer();
         term.begin();
-        lock.onLost(reason -> end());
+        lock.onLost(reason -> lose(reason.detail()));
     }
 
     /** The session was renewed. */
@@ -72,17 +75,37 @@ final class LeadershipRunner {
         if (leadership.isLeader()) {
             check();
         } else {
-            end();
+            lose(NOT_RENEWED);
         }
     }
 
+    void lose(String why) {
+        logged.lost(why);
+        end();
+    }
+
+    void stop(String why) {
+        logged.ends(why);
+        end();
+    }
+
+    void fail(Throwable thrown) {
+        failure = thrown;
+        stop("its work has failed");
+    }
+
+    /** What the leader's work has thrown, if anything. */
+    @Nullable
+    Throwable failure() {
+        return failure;
+    }
+
     /** Ends the leadership. Does nothing if it has ended. */
-    void end() {
+    private void end() {
         if (candidateStopped != null) {
             return;
         }
         leadership.end();
-        ending.run();
         if (endTimer != null) {
             endTimer.cancel();
         }
@@ -122,7 +145,7 @@ final class LeadershipRunner {
             if (leadership.isLeader()) {
                 armEndTimer();
             } else {
-                end();
+                lose(NOT_RENEWED);
             }
         });
     }
@@ -136,7 +159,7 @@ final class LeadershipRunner {
         long sinceMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - checkedNanos);
         if (sinceMs >= session.leaseMs() / CHECKS_PER_LEASE) {
             checkedNanos = loop.nanoTime();
-            lock.check().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "unchecked", failure));
+            lock.check().onFailure(why -> LOG.log(System.Logger.Level.DEBUG, "unchecked", why));
         }
     }
 }

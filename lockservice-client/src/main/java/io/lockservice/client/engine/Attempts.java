@@ -145,8 +145,15 @@ public final class Attempts {
         return startNanos;
     }
 
-    /** Stops retrying and fails the future with {@code why}. The cell may still execute an attempt that was already sent. */
+    /** Stops retrying and fails the future with {@code why}. If the cell may still execute a write, {@code why} gets that as its cause. */
     public void cancel(RuntimeException why) {
+        if (key != null && isInDoubt()) {
+            why.initCause(new OutcomeUnknownException(
+                    "the call was ended before its answer. It may have been executed",
+                    key,
+                    firstSentNanos,
+                    lastFailure));
+        }
         promise.tryFail(why);
     }
 
@@ -154,8 +161,7 @@ public final class Attempts {
     void clientClosed() {
         refusedIdentity = null;
         lastFailure = new IllegalStateException("this client was closed");
-        if (tried > 0 && operation.isWrite() && key != null) {
-            mayBeDone = true;
+        if (tried > 0 && isInDoubt()) {
             giveUp();
         } else {
             // A definite failure. Otherwise callers that retry until the outcome is known would never stop.
@@ -203,6 +209,9 @@ public final class Attempts {
         long nowNanos = failover.loop().elapsedNanos();
         long leftMs = leftMs(nowNanos);
         int beyondFirstRound = tried - failover.endpoints().size() + 1;
+        if (beyondFirstRound > 0 && open.isEmpty()) {
+            failover.retries().metOutage(lastFailure);
+        }
         Endpoints.Choice soonest = failover.endpoints().choose(nowNanos, open.busy());
         long pauseMs = Math.max(soonest == null ? 0 : soonest.waitMs(), pauses.delayMs(Math.max(0, beyondFirstRound)));
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauses.cap(pauseMs)));
@@ -338,6 +347,7 @@ public final class Attempts {
             lastFailure = new TimeoutException(last.address + " did not answer within " + ms + " ms");
         }
         open.blameOverdue();
+        failover.retries().metOutage(lastFailure);
         giveUp();
     }
 
@@ -390,7 +400,7 @@ public final class Attempts {
         }
         boolean isNotAReplica = response.status() == UNAUTHORIZED;
         if (!isNotAReplica && (verdict == Verdict.DONE || verdict == Verdict.REFUSED)) {
-            failover.retries().identityAccepted();
+            failover.retries().answered(attempt.tookMs());
             Set<Address> silent = failover.served(address, attempt.tookMs());
             failover.saw(response);
             finalAnswer(attempt, response, verdict);

@@ -7,6 +7,7 @@ import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.SessionExpiredException;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,6 +34,11 @@ public final class Retries {
 
     private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long PATIENCE_MS = 1_800;
+
+    private static final Set<ProblemCode> TEMPORARY =
+            Set.of(ProblemCode.QUOTA_EXCEEDED, ProblemCode.STORAGE_FULL, ProblemCode.SEQUENCER_INVALID);
+
     private final Loop loop;
     private final long operationTimeoutMs;
     private final boolean getsNewTokens;
@@ -45,7 +51,9 @@ public final class Retries {
 
     private int outageWarnings;
     private long firstOutageWarningNanos;
-    private boolean wasAccepted;
+    private long answers;
+    private long lastAnswerMs;
+    private @Nullable Throwable outage;
     private @Nullable LockServiceException refusedIdentity;
 
     /** {@code keys} returns new idempotency keys. All methods must be called on {@code loop}. */
@@ -58,10 +66,36 @@ public final class Retries {
         this.keys = keys;
     }
 
-    /** A replica has accepted this client's credentials. */
-    public void identityAccepted() {
-        wasAccepted = true;
+    /** The cell has given a final answer, so it accepts this client's credentials. {@code tookMs} is negative if the call has waited there. */
+    public void answered(long tookMs) {
+        answers++;
+        outage = null;
+        lastAnswerMs = tookMs < 0 ? lastAnswerMs : tookMs;
         refusedIdentity = null;
+    }
+
+    /** A call has failed at all replicas. */
+    public void metOutage(@Nullable Throwable lastFailure) {
+        outage = lastFailure;
+    }
+
+    /** Why the cell does not answer; null if no call has failed at all replicas since its last answer. */
+    public @Nullable Throwable outage() {
+        return outage;
+    }
+
+    /** The number of the cell's final answers. */
+    public long answers() {
+        return answers;
+    }
+
+    /**
+     * After how much silence a caller in a hurry takes the cell for unavailable. The first call gets more than its timeout, because it may
+     * load classes for seconds.
+     */
+    public long patienceMs() {
+        return Math.max(
+                PATIENCE_MS, wasAccepted() || outage != null ? 2 * lastAnswerMs : operationTimeoutMs + PATIENCE_MS);
     }
 
     /** A replica has answered with 401. */
@@ -71,12 +105,12 @@ public final class Retries {
 
     /** Whether the cell has ever accepted this client. If it never has, a 401 is a mistake in the settings, and not a late token. */
     public boolean wasAccepted() {
-        return wasAccepted;
+        return answers > 0;
     }
 
     /** Whether a 401 probably means that the next token is late. */
     public boolean expectsToken() {
-        return wasAccepted && getsNewTokens;
+        return wasAccepted() && getsNewTokens;
     }
 
     /** Text to add to a failure that only says that an answer is missing. Empty unless the cell refuses this client. */
@@ -87,7 +121,18 @@ public final class Retries {
     /** Whether a wait or a watch goes on after this failure. */
     public boolean goesOn(Throwable failure) {
         Finality finality = Finality.of(failure);
-        return finality == Finality.UNANSWERED || (finality == Finality.UNAUTHENTICATED && wasAccepted);
+        return finality == Finality.UNANSWERED || (finality == Finality.UNAUTHENTICATED && wasAccepted());
+    }
+
+    /** Whether the same call can succeed later, perhaps with another session or grant. Such an error ends no candidacy. */
+    public boolean isTemporary(Throwable failure) {
+        if (failure instanceof SessionExpiredException over) {
+            return !over.closedHere();
+        }
+        return goesOn(failure)
+                || (failure instanceof LockServiceException said && said.outcomeUnknown())
+                || Problems.isCode(failure, TEMPORARY)
+                || Problems.isCode(failure, "lock-lost");
     }
 
     /** Returns the pause in milliseconds after {@code failures} failures in a row. */

@@ -383,8 +383,10 @@ public final class HeldLock implements AutoCloseable {
 
     private Future<Void> releaseOnLoop(Function<GivingBack, Future<Void>> result) {
         if (!isReleaseOrLossProcessed) {
-            processReleaseOrLoss(false);
+            // The request comes first, because the task of atEnd may ask for it.
+            isReleaseOrLossProcessed = true;
             releaseRequest = grant.removeHolder(this, false);
+            processReleaseOrLoss(false);
         }
         return releaseRequest == null ? Future.succeededFuture() : result.apply(releaseRequest);
     }

@@ -5,11 +5,13 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Loop;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.calls.LockApi;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ final class LocalQueue {
     private final Set<QueueEntry> waiting = new LinkedHashSet<>();
     private @Nullable QueueEntry first;
     private boolean isAsking;
+
+    /** Runs while readers that could not share wait for the next question. */
+    private Loop.@Nullable Timer pause;
 
     /** {@code empty} runs when the last request has left. */
     LocalQueue(Session session, String name, Runnable empty) {
@@ -76,10 +81,19 @@ final class LocalQueue {
         admitReaders();
     }
 
+    /** Asks again at once. After a new grant, the last answer is out of date. */
+    void endPause() {
+        if (pause != null) {
+            pause.cancel();
+            pause = null;
+        }
+        admitReaders();
+    }
+
     /** Asks the cell whether the readers at the front would overtake anybody. */
-    void admitReaders() {
+    private void admitReaders() {
         QueueEntry ahead = first;
-        if (ahead == null || isAsking || ahead.isLeaving()) {
+        if (ahead == null || isAsking || pause != null || ahead.isLeaving()) {
             return;
         }
         List<QueueEntry> readers =
@@ -88,6 +102,7 @@ final class LocalQueue {
             return;
         }
         isAsking = true;
+        SessionGrant askedAbout = ahead.grant();
         session.call(LockApi.getLock(name)).future().onComplete((lock, failure) -> {
             // A caller that may lock but not read cannot find out who waits.
             boolean isFree = lock != null
@@ -101,10 +116,9 @@ final class LocalQueue {
                     reader.share(grant);
                 }
             }
-            session.client().loop().after(isShared ? 0 : ASK_AGAIN_MS, () -> {
-                isAsking = false;
-                admitReaders();
-            });
+            boolean hasChanged = !ahead.equals(first) || !Objects.equals(grant, askedAbout);
+            isAsking = false;
+            pause = session.client().loop().after(isShared || hasChanged ? 0 : ASK_AGAIN_MS, this::endPause);
         });
     }
 

@@ -23,7 +23,7 @@ final class LocalQueues {
     void granted(String name) {
         LocalQueue line = lines.get(name);
         if (line != null) {
-            line.admitReaders();
+            line.endPause();
         }
     }
 

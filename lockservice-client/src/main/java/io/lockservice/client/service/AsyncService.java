@@ -26,19 +26,20 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
     @Override
     public CompletableFuture<Hold> requestLock(String name, LockOption... options) {
         List<LockOption> all = List.of(options);
-        return calls.future(() -> locks.lock(name, null, all).map(hold -> hold));
+        return calls.futureResource(() -> locks.lock(name, null, all).map(hold -> hold));
     }
 
     @Override
     public CompletableFuture<Hold> requestLock(String name, Duration wait, LockOption... options) {
         List<LockOption> all = List.of(options);
-        return calls.future(
+        return calls.futureResource(
                 () -> locks.lock(name, Objects.requireNonNull(wait), all).map(hold -> hold));
     }
 
     @Override
     public CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work, LockOption... options) {
-        CompletableFuture<Void> ended = calls.future(new Candidacy(locks, name, work, List.of(options))::begin);
+        List<LockOption> all = List.of(options);
+        CompletableFuture<Void> ended = calls.futureResource(() -> new Candidacy(locks, name, work, all).begin());
         // Programs often drop this future.
         CompletableFuture<Void> unused = ended.whenComplete((done, failure) -> {
             if (failure != null && !ended.isCancelled()) {
@@ -78,12 +79,12 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
 
     @Override
     public CompletableFuture<Subscription> watch(String name, Listener<Optional<CellFile>> listener) {
-        return calls.future(() -> files.watch(name, listener));
+        return calls.futureResource(() -> files.watch(name, listener));
     }
 
     @Override
     public CompletableFuture<Registration> register(String service, Endpoint endpoint) {
-        return calls.future(() -> services.register(service, endpoint));
+        return calls.futureResource(() -> services.register(service, endpoint));
     }
 
     @Override
@@ -95,7 +96,7 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
     @Override
     public CompletableFuture<Subscription> follow(String service, Listener<List<Endpoint>> listener, String... tags) {
         List<String> all = List.of(tags);
-        return calls.future(() -> services.follow(service, listener, all));
+        return calls.futureResource(() -> services.follow(service, listener, all));
     }
 
     @Override

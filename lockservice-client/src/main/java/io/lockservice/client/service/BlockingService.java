@@ -41,6 +41,9 @@ final class BlockingService implements LockService {
     /** The holds that threads have waited for, until they are closed or lost. Confined to the loop. */
     private final Map<Taken, Hold> taken = new HashMap<>();
 
+    /** Null until the close begins. Confined to the loop. */
+    private @Nullable Future<Void> closed;
+
     private record Taken(Thread thread, String name) {}
 
     BlockingService(LockServiceClient client, SessionOptions options, boolean ownsClient) {
@@ -66,7 +69,7 @@ final class BlockingService implements LockService {
 
     private Hold take(String name, @Nullable Duration wait, List<LockOption> options) throws InterruptedException {
         Taken key = new Taken(Thread.currentThread(), name);
-        return calls.await(() -> {
+        return calls.awaitResource(() -> {
             // On the loop, a hold that an interrupt has discarded is closed by now.
             Hold earlier = taken.get(key);
             if (wait == null && earlier != null && earlier.isHeld()) {
@@ -88,7 +91,7 @@ final class BlockingService implements LockService {
             throws InterruptedException {
         Candidacy candidacy = new Candidacy(locks, name, work, List.of(options));
         try {
-            calls.await(candidacy::begin);
+            calls.awaitResource(candidacy::begin);
         } catch (InterruptedException e) {
             // The caller may go on to close what the work uses.
             calls.client.closing().close("the candidacy for " + name, candidacy::end);
@@ -129,12 +132,12 @@ final class BlockingService implements LockService {
 
     @Override
     public Subscription watch(String name, Listener<Optional<CellFile>> listener) throws InterruptedException {
-        return calls.await(() -> files.watch(name, listener));
+        return calls.awaitResource(() -> files.watch(name, listener));
     }
 
     @Override
     public Registration register(String service, Endpoint endpoint) throws InterruptedException {
-        return calls.await(() -> services.register(service, endpoint));
+        return calls.awaitResource(() -> services.register(service, endpoint));
     }
 
     @Override
@@ -145,7 +148,7 @@ final class BlockingService implements LockService {
     @Override
     public Subscription follow(String service, Listener<List<Endpoint>> listener, String... tags)
             throws InterruptedException {
-        return calls.await(() -> services.follow(service, listener, List.of(tags)));
+        return calls.awaitResource(() -> services.follow(service, listener, List.of(tags)));
     }
 
     @Override
@@ -172,11 +175,36 @@ final class BlockingService implements LockService {
         return shutdown(calls.client.closing().closerOfClient());
     }
 
+    /** Tells the work and serves it until it has ended. Then ends all requests, and releases. */
     private Future<Void> shutdown(@Nullable Thread caller) {
-        Future<Void> stopped = calls.loop.within(calls.client.retries().operationTimeoutMs(), calls.endAll(caller));
+        if (closed != null) {
+            return closed;
+        }
+        long timeoutMs = calls.client.retries().operationTimeoutMs();
+        List<ClientHold> holds = List.copyOf(calls.holds);
+        Future<?> work = Future.join(
+                holds.stream().map(hold -> hold.serviceCloses(caller)).toList());
+        Future<Void> resources = calls.loop.within(timeoutMs, calls.endResources());
+        Future<Void> released = calls.loop.within(timeoutMs, work).compose(ignored -> {
+            calls.endRequests();
+            return sessions.closeWhen(releaseUnused(holds));
+        });
         // Until the work has stopped, a client that closes has to wait, or the leases would run out under it.
-        return Future.join(sessions.closeWhen(stopped), stopped)
+        closed = Future.join(released, resources)
                 .<Void>mapEmpty()
                 .onComplete(ignored -> calls.client.removeCloser(closer));
+        return closed;
+    }
+
+    /** The end of the session releases all locks with one write. But a session with running work is left to expire. */
+    private Future<Void> releaseUnused(List<ClientHold> holds) {
+        if (holds.stream().noneMatch(ClientHold::isInUse)) {
+            return Future.succeededFuture();
+        }
+        List<Future<Void>> releases = holds.stream()
+                .filter(hold -> !hold.isInUse())
+                .map(ClientHold::release)
+                .toList();
+        return calls.loop.within(calls.client.retries().patienceMs(), Future.join(releases));
     }
 }

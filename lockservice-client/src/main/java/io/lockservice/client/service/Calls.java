@@ -3,12 +3,12 @@ package io.lockservice.client.service;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
-import io.lockservice.client.internal.Closing;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -24,44 +24,73 @@ final class Calls {
     /** Frameworks find the application's classes through this loader. */
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-    /** Confined to the loop. */
+    // Confined to the loop.
+    final Set<ClientHold> holds = new LinkedHashSet<>();
     private final Set<Resource> open = new LinkedHashSet<>();
-
-    private volatile boolean isClosed;
-
-    /** The thread that has closed the service. Confined to the loop. */
-    private @Nullable Thread closer;
+    private final Set<Call<?>> requests = new LinkedHashSet<>();
+    private boolean isClosing;
+    private boolean isClosed;
 
     Calls(LockServiceClient client) {
         this.client = client;
         this.loop = client.loop();
     }
 
-    /** Starts {@code call} on the loop, and blocks until it has ended. An interrupt cancels it. */
-    <T> T await(Supplier<Pending<T>> call) throws InterruptedException {
+    /** Sends a read or a write, and blocks until it has ended. An interrupt cancels it, except for a leader that stops in order. */
+    <T> T await(Supplier<Pending<T>> request) throws InterruptedException {
+        return await(request, true);
+    }
+
+    /** The same for what a closing service refuses: a lock, a candidacy, a watch or a registration. Any interrupt cancels it. */
+    <T> T awaitResource(Supplier<Pending<T>> call) throws InterruptedException {
+        return await(call, false);
+    }
+
+    private <T> T await(Supplier<Pending<T>> call, boolean isRequest) throws InterruptedException {
         if (Context.isOnEventLoopThread()) {
             throw new IllegalStateException("this call blocks, so an event loop must not make it: use async()");
         }
-        if (Thread.interrupted()) {
+        boolean wasInterrupted = Thread.interrupted();
+        if (wasInterrupted && !(isRequest && LeaderThread.ignoresInterrupt())) {
             throw new InterruptedException();
         }
         // No code of the program waits on this future, so the loop may complete it.
-        Call<T> begun = new Call<>(Runnable::run, failure -> failure);
+        CompletableFuture<T> result = new Call<T>(isRequest, Runnable::run, failure -> failure).start(call);
         try {
-            return begun.start(call).get();
-        } catch (InterruptedException e) {
-            if (!begun.result.cancel(false) && !begun.result.isCompletedExceptionally()) {
-                discard(begun.result.join());
+            while (true) {
+                try {
+                    return result.get();
+                } catch (InterruptedException e) {
+                    wasInterrupted = isRequest && LeaderThread.ignoresInterrupt();
+                    if (!wasInterrupted) {
+                        abandon(result);
+                        throw e;
+                    }
+                }
             }
-            throw e;
         } catch (ExecutionException e) {
             throw Failures.rethrow(Failures.translated(e.getCause() == null ? e : e.getCause()));
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
-    /** Starts {@code call} on the loop. The program cancels it by ending the future. */
-    <T> CompletableFuture<T> future(Supplier<Pending<T>> call) {
-        return new Call<T>(this::offLoop, Failures::translated).start(call);
+    private void abandon(CompletableFuture<?> result) {
+        if (!result.cancel(false) && !result.isCompletedExceptionally()) {
+            discard(result.join());
+        }
+    }
+
+    /** Sends a read or a write. The program cancels it by ending the future. */
+    <T> CompletableFuture<T> future(Supplier<Pending<T>> request) {
+        return new Call<T>(true, this::offLoop, Failures::translated).start(request);
+    }
+
+    /** The same for what a closing service refuses. */
+    <T> CompletableFuture<T> futureResource(Supplier<Pending<T>> call) {
+        return new Call<T>(false, this::offLoop, Failures::translated).start(call);
     }
 
     /** Runs code that may block. */
@@ -81,20 +110,20 @@ final class Calls {
         open.remove(resource);
     }
 
-    /** Refuses further calls, and ends what is open. On the loop. */
-    Future<?> endAll(@Nullable Thread by) {
-        isClosed = true;
-        closer = by;
+    /** The first phase of a close: ends the resources, and refuses new ones. On the loop. */
+    Future<?> endResources() {
+        isClosing = true;
         return Future.join(List.copyOf(open).stream().map(Resource::end).toList());
     }
 
-    boolean isClosed() {
-        return isClosed;
+    /** The second phase: ends the reads and writes, and refuses new ones. On the loop. */
+    void endRequests() {
+        isClosed = true;
+        List.copyOf(requests).forEach(Call::cancel);
     }
 
-    /** Whether this thread waits until the service is closed. On the loop. */
-    boolean waitsForClose(Thread thread) {
-        return Closing.waitsForClose(thread, closer);
+    boolean isClosing() {
+        return isClosing;
     }
 
     /** Ends a result that the program will never see. */
@@ -105,7 +134,8 @@ final class Calls {
     }
 
     private final class Call<T> {
-        final CompletableFuture<T> result = new CompletableFuture<>();
+        private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final boolean isRequest;
         private final Executor completer;
         private final UnaryOperator<Throwable> translation;
 
@@ -114,7 +144,8 @@ final class Calls {
 
         private volatile boolean hasEnded;
 
-        Call(Executor completer, UnaryOperator<Throwable> translation) {
+        Call(boolean isRequest, Executor completer, UnaryOperator<Throwable> translation) {
+            this.isRequest = isRequest;
             this.completer = completer;
             this.translation = translation;
         }
@@ -129,6 +160,9 @@ final class Calls {
             loop.execute(() -> {
                 Pending<T> begun = begin(call);
                 running = begun;
+                if (isRequest && !isClosed) {
+                    requests.add(this);
+                }
                 begun.future().onComplete(this::end);
             });
             return result;
@@ -136,7 +170,7 @@ final class Calls {
 
         private Pending<T> begin(Supplier<Pending<T>> call) {
             try {
-                return isClosed ? Pending.failed(Failures.closed()) : call.get();
+                return (isRequest ? isClosed : isClosing) ? Pending.failed(Failures.closed()) : call.get();
             } catch (RuntimeException invalid) {
                 return Pending.failed(invalid);
             }
@@ -145,9 +179,12 @@ final class Calls {
         private void end(T value, @Nullable Throwable failure) {
             hasEnded = true;
             running = null;
+            requests.remove(this);
+            boolean isEndedByClose = isClosed && failure instanceof CancellationException;
             completer.execute(() -> {
                 if (failure != null) {
-                    result.completeExceptionally(translation.apply(failure));
+                    result.completeExceptionally(
+                            translation.apply(isEndedByClose ? Failures.closedDuring(failure) : failure));
                 } else if (!result.complete(value)) {
                     discard(value);
                 }

@@ -4,111 +4,111 @@ import io.lockservice.LeaderWork;
 import io.lockservice.LockLostException;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
+import io.lockservice.UnavailableException;
+import io.lockservice.UnknownOutcomeException;
 import io.lockservice.api.LockMode;
 import io.lockservice.client.Pending;
+import io.lockservice.client.election.Campaign;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.spi.Options;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for a lock, runs the leader's work under it, and begins again after a loss. Confined to the loop, except for {@link #run}. */
-final class Candidacy implements Resource {
+/** Runs a program's {@link LeaderWork} in each term of a {@link Campaign}. Confined to the loop. */
+final class Candidacy implements Resource, Campaign.Work {
     private static final System.Logger LOG = PlainLog.of(LockService.class);
 
-    private final Locks locks;
     private final Calls calls;
     private final String name;
     private final LeaderWork<?> work;
-    private final List<LockOption> given;
+    private final LockOptions options;
+    private final Campaign campaign;
     private final Promise<Void> done = Promise.promise();
-    private @Nullable LockWait waiting;
     private @Nullable ClientHold leading;
-    private boolean isEnding;
+    private @Nullable Throwable thrownByWork;
 
     Candidacy(Locks locks, String name, LeaderWork<?> work, List<LockOption> given) {
-        this.locks = locks;
+        List<LockOption> ofLock = given.stream()
+                .filter(each -> !(each instanceof Options.RetryOnError))
+                .toList();
         this.calls = locks.calls();
-        this.name = name;
+        this.name = Checked.nodeName("an election", name);
         this.work = work;
-        this.given = given;
+        this.options = Locks.options(ofLock);
+        if (options.mode() == LockMode.SHARED) {
+            throw new IllegalArgumentException("an election has one leader, so its lock cannot be shared");
+        }
+        this.campaign = new Campaign(
+                locks.sessions(),
+                Locks.wanted(name, options),
+                ofLock.size() < given.size() ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR,
+                this,
+                LOG);
     }
 
     Pending<Void> begin() {
-        Checked.nodeName("an election", name);
-        if (Locks.options(given).mode() == LockMode.SHARED) {
-            throw new IllegalArgumentException("an election has one leader, so its lock cannot be shared");
-        }
         calls.keep(this);
-        done.future().onComplete(ignored -> calls.forget(this));
-        campaign();
+        campaign.begin().onComplete((ended, failure) -> {
+            calls.forget(this);
+            done.complete(
+                    null, failure != null && failure.equals(thrownByWork) ? new Failures.OfWork(failure) : failure);
+        });
         return new Pending<>(done.future(), this::end);
     }
 
     /** Completes when the work has ended, and its lock is released. */
     @Override
     public Future<Void> end() {
-        isEnding = true;
-        if (leading != null) {
-            leading.lose("the candidacy has ended");
-            // A shutdown hook that closes the client must not wait for the work that has started the hook.
-            return leading.isLeaderExiting() ? leading.end() : done.future().otherwiseEmpty();
+        // The request is withdrawn in the background. The end of the session removes it too.
+        campaign.end();
+        if (leading == null) {
+            return Future.succeededFuture();
         }
-        return waiting == null ? Future.succeededFuture() : waiting.end();
+        leading.stop(calls.isClosing() ? ClientHold.CLIENT_CLOSED : "the candidacy has ended");
+        // A shutdown hook that closes the client must not wait for the work that has started the hook.
+        return leading.isLeaderExiting() ? leading.end() : done.future().otherwiseEmpty();
     }
 
-    private void campaign() {
-        LockOptions options = Locks.options(given);
-        LockWait next = new LockWait(locks, name, options, true);
-        waiting = next;
-        next.begin().future().onComplete(this::lead, failure -> done.complete(null, isEnding ? null : failure));
+    @Override
+    public boolean isTemporary(Throwable error) {
+        return error instanceof UnavailableException
+                || error instanceof UnknownOutcomeException
+                || error instanceof LockLostException;
     }
 
-    private void lead(ClientHold hold) {
+    @Override
+    public Future<Boolean> lead(Campaign.Term term) {
+        LeaderThread thread = new LeaderThread(term, calls.loop);
+        ClientHold hold = new ClientHold(calls, name, term.lock(), options.lockDelayMs(), thread);
         leading = hold;
-        calls.offLoop(() -> {
-            Throwable thrown = run(hold);
-            calls.loop.execute(() -> {
-                // The work can learn of a forced release before the client does.
-                Future<?> checked = thrown instanceof LockLostException ? hold.check() : Future.succeededFuture();
-                checked.onComplete(ignored -> stopped(hold, thrown));
-            });
-        });
-    }
-
-    /** Returns what the work has thrown. */
-    private @Nullable Throwable run(ClientHold hold) {
-        AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
-        hold.interruptAtLoss(Thread.currentThread());
-        UserCode.run("the leader's work for " + name, () -> {
-            try {
-                if (hold.isHeld()) {
-                    work.lead(hold);
-                }
-            } catch (Throwable failure) {
-                thrown.set(failure);
+        hold.watch();
+        calls.offLoop(() -> thread.run(() -> {
+            if (hold.isHeld()) {
+                work.lead(hold);
             }
-        });
-        hold.interruptAtLoss(null);
-        return thrown.get();
+        }));
+        // The work can learn of a loss before the client does, and end for that reason.
+        return thread.ended()
+                .transform(result -> hold.check().transform(checked -> handOver(term, hold, result.cause())));
     }
 
-    private void stopped(ClientHold hold, @Nullable Throwable thrown) {
+    private Future<Boolean> handOver(Campaign.Term term, ClientHold hold, @Nullable Throwable thrown) {
         boolean wasLost = hold.isLost();
+        term.ends(thrown == null ? "its work has ended" : "its work has failed");
         if (wasLost && thrown != null && !(thrown instanceof InterruptedException)) {
-            LOG.log(System.Logger.Level.WARNING, "the former leader of " + name + " has failed", thrown);
+            UserCode.run(
+                    "the log",
+                    () -> LOG.log(System.Logger.Level.WARNING, "the former leader of " + name + " has failed", thrown));
         }
-        hold.end().onComplete(released -> {
+        thrownByWork = thrown;
+        return hold.end().transform(released -> {
             leading = null;
-            if (wasLost && !isEnding) {
-                campaign();
-            } else {
-                done.complete(null, (wasLost || thrown == null) ? null : new Failures.OfWork(thrown));
-            }
+            return wasLost || thrown == null ? Future.succeededFuture(wasLost) : Future.failedFuture(thrown);
         });
     }
 }

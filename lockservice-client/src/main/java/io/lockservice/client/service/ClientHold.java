@@ -5,6 +5,7 @@ import io.lockservice.LockLostException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.internal.Closing;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
@@ -23,26 +24,32 @@ import org.jspecify.annotations.Nullable;
  * only when the session has expired. Thread-safe.
  */
 final class ClientHold implements Hold, Resource {
+    static final String CLIENT_CLOSED = "its client was closed";
+
     private final Calls calls;
     private final String name;
     private final HeldLock lock;
     private final Session session;
     private final long marginNanos;
     private final long lockDelayMs;
+    private final @Nullable LeaderThread leader;
     private final CountDownLatch over = new CountDownLatch(1);
 
-    // This object's monitor guards these four.
+    // This object's monitor guards these three.
     private final List<Runnable> listeners = new ArrayList<>();
     private @Nullable String loss;
     private boolean isClosed;
-    private @Nullable Thread leader;
 
     // Confined to the loop.
     private Loop.@Nullable Timer timer;
     private Runnable atEnd = () -> {};
     private @Nullable Thread taker;
+    private final Promise<Void> gone = Promise.promise();
+    private Future<Void> work = gone.future();
 
-    ClientHold(Calls calls, String name, HeldLock lock, long lockDelayMs) {
+    /** {@code leader} is null for a lock outside an election. */
+    ClientHold(Calls calls, String name, HeldLock lock, long lockDelayMs, @Nullable LeaderThread leader) {
+        this.leader = leader;
         this.calls = calls;
         this.name = name;
         this.lock = lock;
@@ -51,8 +58,8 @@ final class ClientHold implements Hold, Resource {
         this.lockDelayMs = lockDelayMs;
     }
 
-    /** Begins to look for a loss, on the loop. Returns whether the lock is still held. */
-    boolean watch() {
+    /** Begins to look for a loss, on the loop. */
+    void watch() {
         // Timers are late after the machine was suspended, but the session notices that.
         SessionListener jeopardy = new SessionListener() {
             @Override
@@ -61,21 +68,20 @@ final class ClientHold implements Hold, Resource {
             }
         };
         session.addOwnListener(jeopardy);
-        Promise<Void> stopped = Promise.promise();
-        Resource atClose = () -> serviceCloses(stopped.future());
-        calls.keep(atClose);
+        calls.holds.add(this);
+        // The work of a leader may make calls after its lock has gone.
+        Future.join(gone.future(), leader == null ? gone.future() : leader.ended())
+                .onComplete(ignored -> calls.holds.remove(this));
         lookAtLease();
         lock.onLost(reason -> lose(reason.detail()));
         lock.atEnd(() -> {
             session.removeListener(jeopardy);
-            calls.forget(atClose);
-            stopped.tryComplete();
+            gone.tryComplete();
             if (timer != null) {
                 timer.cancel();
             }
             atEnd.run();
         });
-        return isHeld();
     }
 
     /** The thread that has waited for this lock, and probably works under it. On the loop. */
@@ -87,15 +93,29 @@ final class ClientHold implements Hold, Resource {
      * Tells the work, and returns how long the close waits for it. A hold without a living thread may have been forgotten, so it gets
      * only the stop margin. Either way the lock stays in the cell until the hold is closed or the lease runs out.
      */
-    private Future<Void> serviceCloses(Future<Void> stopped) {
-        lose("its client was closed");
-        if (taker != null && calls.waitsForClose(taker)) {
-            return Future.succeededFuture();
+    Future<Void> serviceCloses(@Nullable Thread closer) {
+        stop(CLIENT_CLOSED);
+        if (isLeaderExiting() || (taker != null && Closing.waitsForClose(taker, closer))) {
+            work = Future.succeededFuture();
+        } else if (leader != null) {
+            work = leader.ended();
         }
-        session.keepLocksUntil(stopped);
-        return taker != null && taker.isAlive()
-                ? stopped
-                : calls.loop.within(TimeUnit.NANOSECONDS.toMillis(marginNanos), stopped);
+        if (!gone.future().isComplete()) {
+            session.keepLocksUntil(work);
+        }
+        return leader != null || (taker != null && taker.isAlive())
+                ? work
+                : calls.loop.within(TimeUnit.NANOSECONDS.toMillis(marginNanos), work);
+    }
+
+    /** Whether work may still run under this hold. On the loop. */
+    boolean isInUse() {
+        return !work.isComplete();
+    }
+
+    /** Releases the lock in the cell. A later {@link #close} still reports the loss. */
+    Future<Void> release() {
+        return lock.release();
     }
 
     /** Runs {@code task} when the lock is released or lost in the cell. On the loop. */
@@ -127,7 +147,11 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public boolean isHeld() {
-        return remainingNanos() > 0;
+        boolean isHeld = remainingNanos() > 0;
+        if (!isHeld && leader != null) {
+            leader.notices();
+        }
+        return isHeld;
     }
 
     @Override
@@ -164,7 +188,7 @@ final class ClientHold implements Hold, Resource {
     }
 
     private synchronized boolean isFormerLeader() {
-        return loss != null && Thread.currentThread().equals(leader);
+        return leader != null && leader.notices();
     }
 
     @Override
@@ -182,15 +206,24 @@ final class ClientHold implements Hold, Resource {
         }
     }
 
+    /** Tells the work to stop while the lock is still safe. */
+    void stop(String why) {
+        tell(why, true);
+    }
+
+    private void lose(String why) {
+        tell(why, false);
+    }
+
     /** Ends the hold for the program, unless it has ended. The cell keeps the lock a little longer, so that the work can stop. */
-    void lose(String why) {
+    private void tell(String why, boolean inOrder) {
         synchronized (this) {
             if (loss != null || isClosed) {
                 return;
             }
             loss = why;
             if (leader != null) {
-                leader.interrupt();
+                leader.tell(why, inOrder);
             }
             over.countDown();
             listeners.forEach(calls::offLoop);
@@ -198,7 +231,7 @@ final class ClientHold implements Hold, Resource {
         // The session may live on. Work that hangs must then keep others out no longer than an expiry would.
         calls.loop.after(session.remainingMs() + lockDelayMs, () -> {
             // A service that closes lets the lease run out instead.
-            if (!calls.isClosed()) {
+            if (!calls.isClosing()) {
                 lock.release();
             }
         });
@@ -212,23 +245,22 @@ final class ClientHold implements Hold, Resource {
         }
     }
 
-    /** A loss interrupts {@code thread} from now on; null for none. */
-    synchronized void interruptAtLoss(@Nullable Thread thread) {
-        leader = thread;
-    }
-
     /** Whether the leader's work has called {@link System#exit}, and so never ends. */
-    synchronized boolean isLeaderExiting() {
-        return leader != null && UserCode.isExiting(leader);
+    boolean isLeaderExiting() {
+        return leader != null && leader.isExiting();
     }
 
-    /** Asks the cell. If it has released the lock, the lock is lost afterwards. */
-    Future<Boolean> check() {
-        return lock.check().onSuccess(valid -> {
-            if (!valid) {
-                lose("the cell has refused its sequencer");
-            }
-        });
+    /** Asks the cell, but does not wait out an outage. If the cell has released the lock, the lock is lost afterwards. */
+    Future<Void> check() {
+        if (!isHeld()) {
+            return Future.succeededFuture();
+        }
+        return calls.loop.within(
+                calls.client.retries().patienceMs(), lock.check().onSuccess(valid -> {
+                    if (!valid) {
+                        lose("the cell has refused its sequencer");
+                    }
+                }));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.lockservice.UnknownOutcomeException;
 import io.lockservice.VersionMismatchException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.internal.Finality;
 import java.util.Objects;
@@ -27,6 +28,11 @@ final class Failures {
 
     static LockServiceException closed() {
         return new LockServiceException(Finality.CLIENT_CLOSED, "this client is closed");
+    }
+
+    /** The failure of a request that the close has cancelled. */
+    static LockServiceException closedDuring(Throwable cancellation) {
+        return cancellation.getCause() instanceof OutcomeUnknownException unknown ? unknown : closed();
     }
 
     /** The result has the stack of the thread that calls this. */

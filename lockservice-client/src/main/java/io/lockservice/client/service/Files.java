@@ -51,6 +51,8 @@ record Files(Calls calls, SessionKeeper sessions) {
         ApiCall<String> creation = write.ifAbsent();
         AtomicBoolean isCancelled = new AtomicBoolean();
         Future<Pending<String>> sent = sessions.current()
+                // A client that closes opens no session.
+                .recover(failure -> Future.failedFuture(calls.isClosing() ? Failures.closed() : failure))
                 .map(session -> isCancelled.get() ? Pending.<String>failed(Failures.closed()) : session.call(creation));
         return new Pending<>(sent.compose(Pending::future), () -> {
             isCancelled.set(true);

@@ -2,13 +2,18 @@ package io.lockservice.client.service;
 
 import io.lockservice.Leader;
 import io.lockservice.LockOption;
+import io.lockservice.LockService;
 import io.lockservice.api.LockMode;
 import io.lockservice.client.Pending;
 import io.lockservice.client.election.LeaderElection;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.lock.LockWait;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.time.Lease;
 import io.lockservice.spi.Options;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,10 +21,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls for locks. They all use one session. Confined to the loop. */
 record Locks(Calls calls, SessionKeeper sessions) {
-    /** A {@code wait} of null has no limit. */
-    Pending<ClientHold> lock(String name, @Nullable Duration wait, List<LockOption> given) {
-        LockOptions options = wait == null ? options(given) : options(given).waitAtMost(wait);
-        return new LockWait(this, Checked.nodeName("a lock", name), options, false).begin();
+    private static final System.Logger LOG = PlainLog.of(LockService.class);
+
+    /** A {@code limit} of null is none. */
+    Pending<ClientHold> lock(String name, @Nullable Duration limit, List<LockOption> given) {
+        LockOptions options = options(given);
+        LockWait wait = new LockWait(sessions, wanted(Checked.nodeName("a lock", name), options), limit, LOG);
+        Resource waiting = () -> {
+            // The request is withdrawn in the background. The end of the session removes it too.
+            wait.cancel(Failures.closed());
+            return Future.succeededFuture();
+        };
+        calls.keep(waiting);
+        Future<ClientHold> held = wait.begin()
+                .andThen(ended -> calls.forget(waiting))
+                .map(lock -> {
+                    ClientHold hold = new ClientHold(calls, name, lock, options.lockDelayMs(), null);
+                    hold.watch();
+                    return hold;
+                });
+        return new Pending<>(held, waiting::end);
+    }
+
+    static LockWait.Wanted wanted(String name, LockOptions options) {
+        return LockWait.Wanted.lock(name, options, Lease::stopMarginMs);
     }
 
     Pending<Optional<Leader>> leader(String name) {
@@ -39,6 +64,8 @@ record Locks(Calls calls, SessionKeeper sessions) {
                 options = options.withNote(note.text());
             } else if (each instanceof Options.LockDelay delay) {
                 options = options.withLockDelayMs(Checked.wait(delay.delay()).toMillis());
+            } else if (each instanceof Options.RetryOnError) {
+                throw new IllegalArgumentException("retryOnError is an option of elections; leave it out for a lock");
             } else {
                 throw new IllegalArgumentException("this client does not know the option " + each);
             }

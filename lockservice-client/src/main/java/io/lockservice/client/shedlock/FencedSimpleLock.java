@@ -54,7 +54,8 @@ public final class FencedSimpleLock extends AbstractSimpleLock {
      * </ul>
      *
      * <p>The method sends no request. It uses this program's clock, and includes time during which the machine was suspended.
-     * It has no margin for clock drift: if the cell's clock runs faster, the lock ends sooner. So protect writes with the {@link #token}.
+     * It allows for clock drift, so by default it turns false after 84 % of the time. A paused task can still be late, so protect writes
+     * with the {@link #token}.
      */
     public boolean isHeld() {
         return hold.isHeld();

@@ -10,6 +10,7 @@ import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.time.Lease;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -48,7 +49,7 @@ final class TimedHold {
     private volatile long endNanos;
     private volatile long sleptNanos;
 
-    /** When the lease may end in the cell, by {@link Loop#elapsedNanos}. */
+    /** When the lease may end in a cell with a fast clock, by {@link Loop#elapsedNanos}. */
     private volatile long safeUntilNanos;
 
     private long leaseFromNanos;
@@ -70,7 +71,7 @@ final class TimedHold {
         this.leaseFromNanos = opened.sentNanos;
         this.endNanos = endNanos;
         this.sleptNanos = sleptNanos;
-        this.safeUntilNanos = opened.sentNanos + sleptNanos + TimeUnit.MILLISECONDS.toNanos(leaseMs);
+        this.safeUntilNanos = Lease.endNanos(opened.sentNanos + sleptNanos, leaseMs, client.driftPercent());
     }
 
     /** A session, with its lease counted from when the request was sent. */
@@ -291,7 +292,7 @@ final class TimedHold {
 
     private Future<Void> renew() {
         long sentNanos = loop.nanoTime();
-        long leaseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(leaseMs);
+        long leaseEndNanos = Lease.endNanos(loop.elapsedNanos(), leaseMs, client.driftPercent());
         return client.call(SessionApi.keepAlive(session)).future().map(kept -> {
             safeUntilNanos = leaseEndNanos;
             leaseFromNanos = sentNanos;

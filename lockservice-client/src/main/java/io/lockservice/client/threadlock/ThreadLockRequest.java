@@ -1,7 +1,9 @@
 package io.lockservice.client.threadlock;
 
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
+import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.internal.Finality;
@@ -126,12 +128,12 @@ final class ThreadLockRequest {
                 locks.heldLocksByName().put(name, lock);
                 promise.complete(lock);
             } else if (failure != null) {
-                // The session expired during the wait: try again with a new one.
+                // The next request creates the node again, or gets a new session.
                 again(
                         failure,
                         failure instanceof SessionExpiredException over
-                                && !over.closedHere()
-                                && locks.replacesExpiredSession());
+                                ? !over.closedHere() && locks.replacesExpiredSession()
+                                : Problems.isCode(failure, ProblemCode.NO_SUCH_NODE));
             }
         });
     }

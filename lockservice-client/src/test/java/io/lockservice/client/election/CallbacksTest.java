@@ -44,7 +44,7 @@ class CallbacksTest {
     void workThatBlocksIsInterruptedAndThenRevoked() throws Exception {
         Callbacks callbacks = new Callbacks(
                 new Worker(), offered -> false, thread, session.client().loop());
-        Callbacks.Term term = callbacks.term(leadership, () -> told.add("failure"));
+        Callbacks.Term term = callbacks.term(leadership, failure -> told.add("failure"));
         term.begin();
         assertTrue(working.await(20, TimeUnit.SECONDS));
         await(term.end());
@@ -57,7 +57,7 @@ class CallbacksTest {
         thread.execute(() -> awaitQuietly(busy));
         Callbacks callbacks = new Callbacks(
                 new Worker(), offered -> false, thread, session.client().loop());
-        Callbacks.Term term = callbacks.term(leadership, () -> told.add("failure"));
+        Callbacks.Term term = callbacks.term(leadership, failure -> told.add("failure"));
         term.begin();
         leadership.end();
         Future<Void> ended = term.end();
@@ -71,7 +71,7 @@ class CallbacksTest {
         Callbacks callbacks = new Callbacks(
                 new Failing(), offered -> false, thread, session.client().loop());
         CountDownLatch failed = new CountDownLatch(1);
-        Callbacks.Term term = callbacks.term(leadership, failed::countDown);
+        Callbacks.Term term = callbacks.term(leadership, failure -> failed.countDown());
         term.begin();
         assertTrue(failed.await(20, TimeUnit.SECONDS));
         await(term.end());

@@ -8,7 +8,6 @@ import io.lockservice.CellException;
 import io.lockservice.CellFile;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
-import io.lockservice.Leader;
 import io.lockservice.LockBusyException;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
@@ -80,19 +79,16 @@ class LockServiceExampleTest {
     }
 
     @Test
-    void elections() throws Exception {
-        cell.elect(
-                "/ls/local/app/leader",
-                hold -> {
-                    for (int round = 1; round <= 3 && !hold.waitLost(Duration.ofMillis(100)); round++) {
-                        System.out.println("round " + round + " with token " + hold.token());
-                    }
-                    System.out.println(
-                            "the leader is at " + cell.leader(hold.name()).map(Leader::note));
-                },
-                LockOption.note("10.0.0.7:8080"));
-        printed.await("round 3 with token");
-        printed.await("the leader is at Optional[10.0.0.7:8080]");
+    void theCounterSavesItsPositionWhenItIsStopped() throws Exception {
+        cell.write(Counter.POSITION, "41");
+        try (RunningProgram leader = RunningProgram.start(Counter.class, List.of(urls))) {
+            assertEquals(41, leader.awaitNumber("leads from (\\d+)"));
+            leader.process().toHandle().destroy();
+            long saved = leader.awaitNumber("saved (\\d+)");
+            assertEquals(
+                    Long.toString(saved),
+                    cell.read(Counter.POSITION).orElseThrow().text());
+        }
     }
 
     @Test

@@ -54,6 +54,21 @@ class DistributedLockTest {
         return new JsonObject(Objects.requireNonNull(call.body()));
     }
 
+    /** Each call takes 20 ms. The first reader leaves while the others ask whether they may join it. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 15, 25})
+    void readersDoNotWaitForAReaderThatLeaves(int leavesAtMs) {
+        LockOptions reading = LockOptions.shared();
+        fixture.network.latencyMs(20);
+        HeldLock leaving = fixture.now(locks.acquireAsync(NAME, reading.withOwnActor()));
+        Future<?> both = Future.all(
+                locks.acquireAsync(NAME, reading.withOwnActor()), locks.acquireAsync(NAME, reading.withOwnActor()));
+        fixture.time.advanceMs(leavesAtMs);
+        leaving.release();
+        fixture.time.advanceMs(100);
+        assertTrue(both.succeeded());
+    }
+
     @Test
     void acquiresAndReleases() {
         HeldLock lock = fixture.now(locks.acquireAsync("/ls/local/jobs/nightly", FOREVER));

@@ -3,6 +3,7 @@ package io.lockservice.client.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,8 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.Hold;
 import io.lockservice.Leader;
 import io.lockservice.LockOption;
+import io.lockservice.LockService;
 import io.lockservice.WriteOption;
+import io.lockservice.client.CapturedLog;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.threadlock.ThreadLocks;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -21,6 +27,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 class ElectionsTest extends ServiceFixture {
@@ -113,6 +121,83 @@ class ElectionsTest extends ServiceFixture {
                 assertInstanceOf(InterruptedException.class, candidate.failure());
             }
         }
+    }
+
+    @Test
+    void anErrorAfterALossIsNoFailure() throws Exception {
+        own.elect(name, hold -> {
+            terms.add(hold);
+            if (terms.size() == 1) {
+                releaseByForce();
+                throw new IOException("the database has seen a larger token");
+            }
+        });
+        assertEquals(2, terms.size());
+    }
+
+    @Test
+    void withRetryOnErrorAFailedLeaderLeadsAgainAndLogsEachChangeOnce() throws Exception {
+        try (CapturedLog log = new CapturedLog(LockService.class)) {
+            own.elect(
+                    name,
+                    hold -> {
+                        terms.add(hold);
+                        if (terms.size() == 1) {
+                            throw new IOException("a bad record");
+                        }
+                    },
+                    LockOption.retryOnError());
+            assertLinesMatch(
+                    List.of(
+                            "leads " + name + " with token " + terms.take().token(),
+                            "no longer leads " + name + ": its work has failed",
+                            "the leader's work for .* failed; this candidate queues again in .*",
+                            "leads " + name + " with token " + terms.take().token(),
+                            "no longer leads " + name + ": its work has ended"),
+                    log.messages());
+        }
+        assertThrows(IllegalArgumentException.class, () -> own.lock(name, LockOption.retryOnError()));
+    }
+
+    @Test
+    void aDeletedNodeEndsNoWait() throws Exception {
+        other.lock(name);
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(name, terms::add);
+        try (ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("threads"))) {
+            Background<Boolean> thread = closing(() -> locks.lock(name).hold().close());
+            awaitWaiters(2);
+            other.delete(name);
+            assertTrue(thread.result.get());
+        }
+        candidacy.get();
+        assertEquals(1, terms.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"waitLost", "isHeld", "isInterrupted", "only calls"})
+    void theLastWriteArrivesHoweverTheWorkLearnsOfTheClose(String how) throws Exception {
+        String position = name + "-" + how.replace(' ', '-');
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(name, hold -> {
+            terms.add(hold);
+            try {
+                while (switch (how) {
+                    case "waitLost" -> !hold.waitLost(Duration.ofMillis(5));
+                    case "isHeld" -> hold.isHeld();
+                    case "isInterrupted" -> !Thread.currentThread().isInterrupted();
+                    default -> true;
+                }) {
+                    own.write(position, "earlier", WriteOption.fencedBy(hold));
+                }
+            } catch (InterruptedException e) {
+                assertEquals("only calls", how);
+            }
+            own.write(position, "last", WriteOption.fencedBy(hold));
+        });
+        terms.take();
+        client.close();
+        candidacy.get();
+        assertEquals("last", other.read(position).orElseThrow().text());
+        other.tryLock(name, Duration.ZERO).close();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,18 +26,22 @@ import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ThreadedProgram;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -129,11 +134,84 @@ class TimeLimitsTest {
                 > terms.remove().token());
     }
 
-    @Test
-    void anOutageDoesNotPassForAnotherHolder() {
+    @ParameterizedTest
+    @CsvSource({"SILENT, 200", "SILENT, 0", "REFUSING, 200", "LEADERLESS, 200", "DEAF, 200", "DEAF, 0"})
+    void anOutageEndsALimitedWaitSoonAndDoesNotPassForAnotherHolder(ReplicaMode fault, long limitMs) {
         program.run(program.get(() -> own.lock(NAME))::close);
-        program.network(ReplicaMode.SILENT);
-        assertTimesOut(UnavailableException.class, () -> own.tryLock(NAME, Duration.ofMillis(100)));
+        program.network(fault);
+        for (int round = 0; round < 3; round++) {
+            assertUnavailableSoon(limitMs);
+        }
+        program.network(ReplicaMode.UP);
+        program.pass(LEASE_MS);
+        assertFalse(program.isLocked(NAME));
+    }
+
+    @Test
+    void aLimitAlsoHoldsForACellThatHasAlwaysRefused() {
+        program.network(ReplicaMode.REFUSING);
+        assertUnavailableSoon(200);
+    }
+
+    private void assertUnavailableSoon(long limitMs) {
+        List<CompletableFuture<Hold>> waits = Stream.generate(
+                        () -> own.async().requestLock(NAME, Duration.ofMillis(limitMs)))
+                .limit(2)
+                .toList();
+        program.pass(limitMs + 2_000);
+        waits.forEach(each -> assertInstanceOf(UnavailableException.class, failureOf(each)));
+    }
+
+    private static Throwable failureOf(CompletableFuture<?> call) {
+        return result(call.handle((value, failure) -> failure));
+    }
+
+    @Test
+    void aCallThatFailsInAShortOutageDoesNotEndTheCandidacy() {
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(NAME, hold -> {
+            terms.add(hold);
+            if (terms.size() == 1) {
+                program.network(ReplicaMode.REFUSING);
+                own.async()
+                        .write(NAME + "-position", "1")
+                        .whenComplete((version, failure) -> program.network(ReplicaMode.UP))
+                        .join();
+            }
+        });
+        program.passUntil("the candidacy ends", 500, candidacy::isDone);
+        candidacy.join();
+        assertEquals(2, terms.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REFUSING, closed", "SILENT, outcome-unknown"})
+    void aCloseEndsTheWritesThatAreUnderWay(ReplicaMode fault, String code) {
+        program.network(fault);
+        CompletableFuture<String> write = own.async().write(NAME, "late");
+        program.pass(1_000);
+        program.run(own::close);
+        assertEquals(
+                code, assertInstanceOf(CellException.class, failureOf(write)).code());
+        program.network(ReplicaMode.UP);
+        program.pass(TIMEOUT_MS);
+        assertEquals(
+                Optional.empty(),
+                program.get(() -> LockServices.over(program.client, SESSION).read(NAME)));
+    }
+
+    @Test
+    void aCloseReleasesTheLocksWhoseWorkHasEnded() {
+        program.finish(own.async().requestLock(NAME), 5);
+        Hold hold = program.get(() -> own.lock(NAME + "-2"));
+        FutureTask<Boolean> closing = beginToClose(program.client, () -> !hold.isHeld());
+        program.pass(2_000);
+        program.network(ReplicaMode.REFUSING);
+        assertThrows(LockLostException.class, hold::close);
+        program.pass(50);
+        program.network(ReplicaMode.UP);
+        program.finish(closing, 100);
+        assertTrue(program.isLocked(NAME));
+        assertFalse(program.isLocked(NAME + "-2"));
     }
 
     @Test

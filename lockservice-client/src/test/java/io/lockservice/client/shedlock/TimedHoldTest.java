@@ -100,6 +100,16 @@ class TimedHoldTest {
     }
 
     @Test
+    void isHeldAllowsForAFastClockInTheCell() {
+        TimedHold hold = held();
+        fixture.time.advanceMs(Duration.ofMinutes(50).toMillis());
+        assertTrue(hold.isHeld());
+        fixture.time.advanceMs(Duration.ofMinutes(1).toMillis());
+        assertFalse(hold.isHeld());
+        assertNotNull(fixture.cell.holder(NAME));
+    }
+
+    @Test
     void theLockOfATaskThatStillRunsStaysWithAWarning() {
         TimedHold hold = held();
         try (CapturedLog log = new CapturedLog(TimedHold.class)) {

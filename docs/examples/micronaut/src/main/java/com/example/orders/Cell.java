@@ -1,5 +1,7 @@
 package com.example.orders;
 
+import io.lockservice.LeaderWork;
+import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.micronaut.context.annotation.Bean;
 import io.micronaut.context.annotation.Context;
@@ -21,11 +23,12 @@ public class Cell {
     @Bean(preDestroy = "close")
     LockService connect() {
         LockService cell = LockService.connect();
-        cell.async().startCandidacy("/ls/local/orders/dispatcher", hold -> {
+        LeaderWork<RuntimeException> work = hold -> {
             LOG.info("this instance leads: token " + hold.token());
             hold.waitLost();
             LOG.info("this instance leads no longer");
-        });
+        };
+        cell.async().startCandidacy("/ls/local/orders/dispatcher", work, LockOption.retryOnError());
         return cell;
     }
 }

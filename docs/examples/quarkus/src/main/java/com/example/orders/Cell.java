@@ -1,6 +1,8 @@
 package com.example.orders;
 
 import io.lockservice.Endpoint;
+import io.lockservice.LeaderWork;
+import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.vertx.http.HttpServer;
@@ -28,11 +30,12 @@ public class Cell {
     }
 
     void campaign(@Observes StartupEvent start, LockService cell) {
-        cell.async().startCandidacy("/ls/local/orders/dispatcher", hold -> {
+        LeaderWork<RuntimeException> work = hold -> {
             LOG.info("this instance leads: token " + hold.token());
             hold.waitLost();
             LOG.info("this instance leads no longer");
-        });
+        };
+        cell.async().startCandidacy("/ls/local/orders/dispatcher", work, LockOption.retryOnError());
     }
 
     void register(@ObservesAsync HttpServerStart start, HttpServer server, LockService cell)

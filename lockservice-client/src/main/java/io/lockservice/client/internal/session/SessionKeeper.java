@@ -32,6 +32,11 @@ public final class SessionKeeper {
         this.listener = listener;
     }
 
+    /** The client that opens the sessions. */
+    public LockServiceClient client() {
+        return client;
+    }
+
     /** Uses a session of the program until it ends. The keeper never closes it. */
     public void borrow(Session given) {
         borrowed = given;

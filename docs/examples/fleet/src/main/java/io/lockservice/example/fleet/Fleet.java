@@ -3,6 +3,7 @@ package io.lockservice.example.fleet;
 import com.sun.net.httpserver.HttpServer;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
+import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.Registration;
 import io.lockservice.Subscription;
@@ -50,7 +51,7 @@ public final class Fleet {
             runMachine(cell, name);
         } else {
             // Two managers would both repair each fault.
-            cell.elect("/ls/local/examples/fleet-manager", new Fleet(cell)::manage);
+            cell.elect("/ls/local/examples/fleet-manager", new Fleet(cell)::manage, LockOption.retryOnError());
         }
     }
 

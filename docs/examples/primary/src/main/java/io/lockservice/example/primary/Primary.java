@@ -1,6 +1,7 @@
 package io.lockservice.example.primary;
 
 import io.lockservice.Hold;
+import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -36,19 +37,14 @@ public final class Primary {
         }
     }
 
-    private void campaign() throws InterruptedException {
+    private void campaign() throws SQLException, InterruptedException {
         LockService cell =
                 LockService.builder().name(name).lease(Duration.ofSeconds(5)).connect();
         // After Ctrl-C the next primary starts at once. After kill -9 it starts when the lease has ended.
         Runtime.getRuntime().addShutdownHook(new Thread(cell::close));
         System.out.println(name + " is a candidate");
-        try {
-            cell.elect("/ls/local/examples/primary", this::lead);
-        } catch (SQLException failure) {
-            // Another candidate leads now. Whatever has started this program should start it again.
-            System.err.println(failure.getMessage());
-            System.exit(1);
-        }
+        // If the database fails, this program hands over and is a candidate again.
+        cell.elect("/ls/local/examples/primary", this::lead, LockOption.retryOnError());
     }
 
     private void lead(Hold hold) throws SQLException, InterruptedException {

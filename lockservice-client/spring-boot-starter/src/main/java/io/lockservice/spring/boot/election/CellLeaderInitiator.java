@@ -217,11 +217,8 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
     }
 
     private final class Events implements ElectionEvents.Listeners {
-        private final String name = settings.session().clientName();
-
         @Override
         public List<Runnable> granted() {
-            LOG.log(System.Logger.Level.INFO, name + " leads as " + role);
             return calls(
                     new OnGrantedEvent(CellLeaderInitiator.this, context, role),
                     own -> own.publishOnGranted(CellLeaderInitiator.this, context, role));
@@ -229,7 +226,6 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
 
         @Override
         public List<Runnable> revoked() {
-            LOG.log(System.Logger.Level.INFO, name + " leads no longer as " + role);
             List<Runnable> all = calls(
                     new OnRevokedEvent(CellLeaderInitiator.this, context, role),
                     own -> own.publishOnRevoked(CellLeaderInitiator.this, context, role));

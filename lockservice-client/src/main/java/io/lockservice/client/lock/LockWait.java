@@ -1,0 +1,233 @@
+package io.lockservice.client.lock;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Loop;
+import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.SessionListener;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.session.SessionKeeper;
+import io.lockservice.client.protocol.Checked;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A wait for a lock that outlasts temporary errors, and keeps its limit. A {@link PendingLock} ends with its session, so this makes another
+ * one in the next session. Confined to the loop.
+ *
+ * @hidden
+ */
+public final class LockWait {
+    private static final long LOOK_MS = 100;
+
+    /**
+     * What a program waits for.
+     *
+     * @param request asks the cell once. Its duration is null for a wait without a limit
+     * @param stopMarginMs for a lease, how much of it the holder needs to stop. A grant is of no use with less than that left
+     * @hidden
+     */
+    public record Wanted(
+            String name, BiFunction<Session, @Nullable Duration, PendingLock> request, LongUnaryOperator stopMarginMs) {
+        /** The lock of a node. */
+        public static Wanted lock(String name, LockOptions options, LongUnaryOperator stopMarginMs) {
+            return new Wanted(
+                    name,
+                    (session, left) -> DistributedLock.of(session)
+                            .request(name, left == null ? options : options.waitAtMost(left)),
+                    stopMarginMs);
+        }
+    }
+
+    private final LockServiceClient client;
+    private final Loop loop;
+    private final Retries retries;
+    private final SessionKeeper sessions;
+    private final Wanted wanted;
+    private final @Nullable Duration limit;
+    private final System.Logger log;
+    private final long startNanos;
+    private final Promise<HeldLock> held = Promise.promise();
+    private @Nullable PendingLock request;
+    private Loop.@Nullable Timer timer;
+    private int failures;
+    private long overdueMs;
+    private boolean isLastTry;
+
+    /** Ends the step that runs between two requests. */
+    private Runnable endStep = () -> {};
+
+    /** A {@code limit} of null is none. */
+    public LockWait(SessionKeeper sessions, Wanted wanted, @Nullable Duration limit, System.Logger log) {
+        this.client = sessions.client();
+        this.loop = client.loop();
+        this.retries = client.retries();
+        this.sessions = sessions;
+        this.wanted = wanted;
+        this.limit = limit == null ? null : Checked.wait(limit);
+        this.log = log;
+        this.startNanos = loop.nanoTime();
+    }
+
+    /** Begins to wait. Any error ends the wait of a client that has never reached its cell, because its settings may be wrong. */
+    public Future<HeldLock> begin() {
+        if (limit != null) {
+            timer = loop.after(limit.toMillis() + LOOK_MS, () -> lookForOutage(retries.answers(), LOOK_MS));
+        }
+        held.future().onComplete(ignored -> {
+            endStep.run();
+            if (timer != null) {
+                timer.cancel();
+            }
+        });
+        ask();
+        return held.future();
+    }
+
+    /** Fails the wait with {@code why}, unless it has ended. Completes when the cell has removed the queue entry. */
+    public Future<Void> cancel(Throwable why) {
+        PendingLock last = request;
+        return held.tryFail(why) && last != null ? last.cancel() : Future.succeededFuture();
+    }
+
+    private void ask() {
+        if (!isOver()) {
+            sessions.current().compose(this::renewed).compose(this::request).onComplete(this::granted, this::failed);
+        }
+    }
+
+    /** Waits until enough of the lease is left. A holder would otherwise have to stop at once. */
+    private Future<Session> renewed(Session session) {
+        if (isOver() || hasTime(session)) {
+            return Future.succeededFuture(session);
+        }
+        Promise<Session> usable = Promise.promise();
+        SessionListener listener = new SessionListener() {
+            @Override
+            public void renewed(Session same) {
+                if (hasTime(session)) {
+                    usable.tryComplete(session);
+                }
+            }
+
+            @Override
+            public void expired(Session same, SessionExpiredException reason) {
+                usable.tryFail(reason);
+            }
+        };
+        endStep = () -> session.removeListener(listener);
+        session.addOwnListener(listener);
+        return usable.future().andThen(ignored -> session.removeListener(listener));
+    }
+
+    private boolean hasTime(Session session) {
+        return session.remainingMs() > wanted.stopMarginMs().applyAsLong(session.leaseMs());
+    }
+
+    private Future<HeldLock> request(Session session) {
+        if (isOver()) {
+            return held.future();
+        }
+        PendingLock begun = wanted.request().apply(session, timeLeft());
+        request = begun;
+        return begun.held();
+    }
+
+    private void granted(HeldLock lock) {
+        request = null;
+        if (lock.hasEnded() || !hasTime(lock.session()) || !held.tryComplete(lock)) {
+            lock.release().onComplete(ignored -> ask());
+        }
+    }
+
+    private void failed(Throwable failure) {
+        request = null;
+        if (isOver()) {
+            return;
+        }
+        if (hasLostPlace(failure)) {
+            loop.after(retries.pauseMs(failures++), this::ask);
+        } else if (goesOn(failure)) {
+            retries.report(log, "still waiting for " + wanted.name(), failure, ++failures);
+            Duration left = timeLeft();
+            loop.after(
+                    Math.min(retries.pauseMs(failures), left == null ? Long.MAX_VALUE : left.toMillis() + 1),
+                    this::ask);
+        } else if (failure instanceof OutcomeUnknownException unknown) {
+            // The client releases whatever the cell may have granted.
+            held.fail(unavailable(Retries.lastAttempt(unknown), unknown));
+        } else if (failure instanceof LockHeldException busy && busy.holders().isEmpty() && !isLastTry) {
+            tryOnceMore();
+        } else {
+            held.fail(failure);
+        }
+    }
+
+    /** The wait may have ended without any answer. An outage or a slow line must not pass for another holder. */
+    private void tryOnceMore() {
+        isLastTry = true;
+        Pending<?> question = client.call(LockApi.getLock(wanted.name()));
+        endStep = question::cancel;
+        question.future().onComplete(asked -> {
+            if (asked.cause() instanceof NoLeaderException away) {
+                held.tryFail(away);
+            } else {
+                // The holder in that answer may be the request that was just withdrawn.
+                ask();
+            }
+        });
+    }
+
+    /**
+     * After the limit, the wait goes on only while the cell answers this client: it may be busy, or far. The silence is counted in looks,
+     * so that a pause of this process does not pass for an outage.
+     */
+    private void lookForOutage(long answers, long silentMs) {
+        long now = retries.answers();
+        overdueMs += LOOK_MS;
+        boolean isSilent = now == answers && silentMs >= retries.patienceMs();
+        if (isSilent || overdueMs >= Math.max(retries.patienceMs(), retries.operationTimeoutMs())) {
+            Throwable cause = retries.outage();
+            String last = cause == null ? "" : "; the last attempt: " + cause.getMessage();
+            cancel(unavailable("the cell did not answer in time" + last + retries.becauseOfIdentity(), cause));
+        } else {
+            timer = loop.after(LOOK_MS, () -> lookForOutage(now, (now == answers ? silentMs : 0) + LOOK_MS));
+        }
+    }
+
+    private NoLeaderException unavailable(String why, @Nullable Throwable cause) {
+        return new NoLeaderException(
+                "unreachable", wanted.name() + " was not acquired: " + why + ". Try again later", cause);
+    }
+
+    /** Whether the session has expired, or the node was deleted. The next request creates them again. */
+    private static boolean hasLostPlace(Throwable failure) {
+        return failure instanceof SessionExpiredException over
+                ? !over.closedHere()
+                : Problems.isCode(failure, ProblemCode.NO_SUCH_NODE);
+    }
+
+    private boolean goesOn(Throwable failure) {
+        return !Duration.ZERO.equals(timeLeft()) && retries.wasAccepted() && retries.isTemporary(failure);
+    }
+
+    /** Null if the wait has no limit. */
+    private @Nullable Duration timeLeft() {
+        return limit == null ? null : Checked.wait(limit.minusNanos(loop.nanoTime() - startNanos));
+    }
+
+    private boolean isOver() {
+        return held.future().isComplete();
+    }
+}
