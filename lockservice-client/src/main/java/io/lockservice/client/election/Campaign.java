@@ -119,7 +119,10 @@ public final class Campaign {
         if (isEnding) {
             done.tryComplete();
         } else if (isTemporary || endsAt == EndsAt.NO_ERROR) {
-            retries.report(log, "still a candidate for " + wanted.name(), failure, ++failedWaits);
+            failedWaits++;
+            if (!wanted.tell(failure)) {
+                retries.report(log, "still a candidate for " + wanted.name(), failure, failedWaits);
+            }
             loop.after(pauses.delayMs(isTemporary ? 1 : failedWaits), this::queue);
         } else {
             done.fail(failure);

@@ -19,6 +19,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +37,30 @@ public final class LockWait {
      *
      * @param request asks the cell once. Its duration is null for a wait without a limit
      * @param stopMarginMs for a lease, how much of it the holder needs to stop. A grant is of no use with less than that left
+     * @param setbacks hears of each error that the wait outlasts, instead of the log; null for the log
      * @hidden
      */
     public record Wanted(
-            String name, BiFunction<Session, @Nullable Duration, PendingLock> request, LongUnaryOperator stopMarginMs) {
+            String name,
+            BiFunction<Session, @Nullable Duration, PendingLock> request,
+            LongUnaryOperator stopMarginMs,
+            @Nullable Consumer<Throwable> setbacks) {
         /** The lock of a node. */
         public static Wanted lock(String name, LockOptions options, LongUnaryOperator stopMarginMs) {
             return new Wanted(
                     name,
                     (session, left) -> DistributedLock.of(session)
                             .request(name, left == null ? options : options.waitAtMost(left)),
-                    stopMarginMs);
+                    stopMarginMs,
+                    null);
+        }
+
+        /** Tells {@code setbacks} of an error that the wait outlasts. Returns false if nobody listens. */
+        public boolean tell(Throwable failure) {
+            if (setbacks != null) {
+                setbacks.accept(failure);
+            }
+            return setbacks != null;
         }
     }
 
@@ -157,9 +171,13 @@ public final class LockWait {
             return;
         }
         if (hasLostPlace(failure)) {
+            wanted.tell(failure);
             loop.after(retries.pauseMs(failures++), this::ask);
         } else if (goesOn(failure)) {
-            retries.report(log, "still waiting for " + wanted.name(), failure, ++failures);
+            failures++;
+            if (!wanted.tell(failure)) {
+                retries.report(log, "still waiting for " + wanted.name(), failure, failures);
+            }
             Duration left = timeLeft();
             loop.after(
                     Math.min(retries.pauseMs(failures), left == null ? Long.MAX_VALUE : left.toMillis() + 1),
