@@ -167,9 +167,7 @@ class LockCommandsTest extends CommandTest {
         HeldLock before = held(session(12_000), LockOptions.exclusive());
         try (Running lock = start("lock", NAME, "--", "sh", "-c", "exit 7")) {
             awaitWaiters(NAME, 1);
-            run("sessions", "--json").done().json().findValuesAsText("session").stream()
-                    .filter(id -> !id.equals(before.session().id()))
-                    .forEach(this::end);
+            endSessionsExcept(before.session());
             lock.awaitNote("lockctl is still waiting");
             before.close();
             assertEquals(7, lock.status());
@@ -187,6 +185,81 @@ class LockCommandsTest extends CommandTest {
             elect.awaitLines(led, 1);
             assertTrue(elect.err().startsWith("lockctl: no replica of the cell answers"), elect::err);
         }
+    }
+
+    @Test
+    @Needs(LINUX)
+    void aLeaderWhoseCommandFailsStopsItsProcessesHandsOverAndReturns() throws Exception {
+        Path pids = directory.resolve("pids");
+        Path fail = directory.resolve("fail");
+        String script = "trap '' TERM; sleep 600 & echo $! >> " + pids + "; until [ -e " + fail
+                + " ]; do sleep 0.1; done; exit 7";
+        try (Running elect = start("elect", "--grace", "0.5", NAME, "--", "sh", "-c", script)) {
+            List<String> left = elect.awaitLines(pids, 1);
+            var next = DistributedLock.of(session(12_000)).acquireAsync(NAME, LockOptions.exclusive());
+            awaitWaiters(NAME, 1);
+            Files.createFile(fail);
+            HeldLock successor = result(next);
+            assertEquals(List.of(), Running.alive(left));
+            elect.awaitNote("the command ended with status 7");
+            awaitWaiters(NAME, 1);
+            successor.close();
+            elect.awaitLines(pids, 2);
+        }
+    }
+
+    @Test
+    void aLeaderWhoseCommandCannotStartStaysACandidate() throws Exception {
+        try (Running elect = start("elect", NAME, "--", "/no/such/program")) {
+            elect.awaitNote("cannot run /no/such/program");
+            held(session(12_000), LockOptions.exclusive());
+            elect.awaitNote("waiting for " + NAME);
+        }
+    }
+
+    @Test
+    void aRestartInPlaceKeepsTheToken() throws Exception {
+        run("elect", "--restart-in-place", NAME, "--", "/no/such/program").failedAfterWaiting(127, "cannot run");
+        Path tokens = directory.resolve("tokens");
+        String script = "echo $LOCKSERVICE_TOKEN >> " + tokens + "; exit 7";
+        try (Running elect = start("elect", "--restart-in-place", NAME, "--", "sh", "-c", script)) {
+            List<String> runs = elect.awaitLines(tokens, 2);
+            assertEquals(runs.get(0), runs.get(1));
+        }
+    }
+
+    @Test
+    void aLostLockCanHaveAStatusOfItsOwn() throws Exception {
+        assertEquals(
+                1, run("lock", "--lost-exit-code", "76", NAME, "--", "false").status());
+        Path begun = directory.resolve("begun");
+        String script = "echo > " + begun + "; exec sleep 600";
+        try (Running lock = start("lock", "--lost-exit-code", "76", NAME, "--", "sh", "-c", script)) {
+            lock.awaitLines(begun, 1);
+            run("release", "--force", NAME).done();
+            assertEquals(76, lock.status());
+        }
+    }
+
+    @Test
+    void aWaitForAPermitOutlastsItsSessionBeforeItsLimit() throws Exception {
+        HeldLock before =
+                result(DistributedSemaphore.of(session(12_000), NAME, 1).acquireAsync(PermitOptions.defaults()));
+        try (Running lock = start("lock", "--permits", "1", "--wait", "1h", NAME, "--", "sh", "-c", "exit 7")) {
+            lock.awaitNote("waiting for " + NAME);
+            run("lock", "--permits", "1", "--wait", "0", "-E", "75", NAME, "--", "true")
+                    .failed(75, "held by");
+            endSessionsExcept(before.session());
+            lock.awaitNote("lockctl is still waiting");
+            before.close();
+            assertEquals(7, lock.status());
+        }
+    }
+
+    private void endSessionsExcept(Session kept) {
+        run("sessions", "--json").done().json().findValuesAsText("session").stream()
+                .filter(id -> !id.equals(kept.id()))
+                .forEach(this::end);
     }
 
     private void end(String session) {

@@ -396,11 +396,19 @@ class LockctlJarIT extends CellTest {
         assertEquals(143, process.waitFor());
     }
 
+    /** Reads the note of a new leader, and the token that its command prints. */
+    private static long tokenOfTerm(BufferedReader lines) throws IOException {
+        String note = lines.readLine();
+        long token = Long.parseLong(lines.readLine());
+        assertEquals("lockctl: leads /ls/local/e with token " + token, note);
+        return token;
+    }
+
     @Test
     void aLeaderRunsAgainAndAgainAndWithALargerTokenOnceItWasReplaced() throws Exception {
         Process process = jar("elect", "/ls/local/e", "--lease", "10", "--", "sh", "-c", "echo $LOCKSERVICE_TOKEN");
         BufferedReader lines = lines(process);
-        long first = Long.parseLong(lines.readLine());
+        long first = tokenOfTerm(lines);
         assertTrue(lines.readLine().contains("the command ended with status 0; still leading, restarting it in"));
         assertEquals(first, Long.parseLong(lines.readLine()));
         process.toHandle().destroy();
@@ -409,14 +417,16 @@ class LockctlJarIT extends CellTest {
         Process leader = jar(
                 "elect", "/ls/local/e", "--lease", "10", "--", "sh", "-c", "echo $LOCKSERVICE_TOKEN; exec sleep 1000");
         BufferedReader said = lines(leader);
-        long second = Long.parseLong(said.readLine());
+        long second = tokenOfTerm(said);
         assertTrue(second > first);
         here("release", "--force", "/ls/local/e").done();
         line(said, "may be lost, so the command was stopped; its exit status is 143");
-        assertTrue(Long.parseLong(said.readLine()) > second);
+        assertTrue(said.readLine().startsWith("lockctl: no longer leads /ls/local/e: "));
+        assertTrue(tokenOfTerm(said) > second);
         List<ProcessHandle> children = leader.descendants().toList();
         leader.toHandle().destroy();
         assertEquals(143, leader.waitFor());
+        line(said, "no longer leads /ls/local/e: lockctl stops");
         assertFalse(children.stream().anyMatch(ProcessHandle::isAlive));
         here("lock", "--wait", "0", "/ls/local/e", "--", "true").done();
         assertEquals(

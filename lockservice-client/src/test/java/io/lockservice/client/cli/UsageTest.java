@@ -74,6 +74,8 @@ class UsageTest {
                     lock /ls/local/x --permits 0 -- true      | --permits must be 1 to 1000, not 0
                     lock /ls/local/x//y --permits 2 -- true   | (bad-name)
                     lock /ls/local/x --permits 2 --shared -- true | give --permits or --shared, but not both
+                    lock /ls/local/x --lost-exit-code 0 -- true | --lost-exit-code must be 1 to 255
+                    elect /ls/local/x --stop-timeout -1 -- true | --stop-timeout must be 0 to 86400 seconds
                     lock /ls/local/x -E 256 -- true           | --conflict-exit-code must be 0 to 255
                     lock /ls/local/x job --shared             | --shared' may be meant for lockctl or for job
                     elect /ls/local/x job --cell=other:1      | --cell' may be meant for lockctl or for job

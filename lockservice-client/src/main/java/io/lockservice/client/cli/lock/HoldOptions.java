@@ -6,6 +6,7 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.lock.LockOptions;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -88,6 +89,12 @@ final class HoldOptions {
                     + "; use at most " + Durations.text(Margins.longestGraceMs(leaseMs)) + ", or a longer --lease");
         }
         return Margins.of(leaseMs, graceMs).withStopMs(graceMs);
+    }
+
+    /** How much of a lease the command needs to stop. */
+    LongUnaryOperator stopMarginMs() {
+        long termMs = margins().termMs();
+        return leaseMs -> termMs;
     }
 
     LockOptions lock() {

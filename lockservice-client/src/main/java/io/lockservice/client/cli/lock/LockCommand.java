@@ -8,8 +8,13 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.coordination.DistributedSemaphore;
+import io.lockservice.client.coordination.PermitOptions;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.lock.LockWait;
+import io.lockservice.client.protocol.Checked;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +28,9 @@ import picocli.CommandLine.Option;
             "COMMAND gets the environment variables LOCKSERVICE_TOKEN, LOCKSERVICE_SEQUENCER, LOCKSERVICE_LOCK,"
                     + " LOCKSERVICE_CELL and LOCKSERVICE_RUN. If the lock may be lost, COMMAND and the processes that it has"
                     + " started are stopped (TERM, then KILL) before anyone else can get the lock, and the exit status is not 0.",
-            "Without --wait, lockctl waits through outages, and joins the end of the queue again if its"
-                    + " session expires. If the lock may be lost, KILL comes after --grace, but at the latest half a second before the lease"
+            "Once it has reached the cell, lockctl waits through outages, and joins the end of the queue again if its"
+                    + " session expires. If --wait ends in an outage, the status is 3, whatever -E says."
+                    + " If the lock may be lost, KILL comes after --grace, but at the latest half a second before the lease"
                     + " ends, or a tenth of the lease if that is less. --lease and --min-hold take up to a day, and"
                     + " --lock-delay up to a minute.",
             "Ctrl-C, TERM, HUP, USR1 and ALRM stop COMMAND too: it gets TERM, unless the signal has reached it already."
@@ -87,6 +93,13 @@ public final class LockCommand extends CellCommand {
             description = "the exit status if somebody else still has the lock when --wait is over; default 1")
     private int conflictStatus = ExitStatus.REFUSED;
 
+    @Option(
+            names = "--lost-exit-code",
+            paramLabel = "STATUS",
+            description =
+                    "the exit status if the lock may be lost before COMMAND has ended; default: that of COMMAND, or 1 instead of 0")
+    private @Nullable Integer lostStatus;
+
     public LockCommand(Shell shell) {
         super(shell);
     }
@@ -99,21 +112,20 @@ public final class LockCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(options.name());
-        Wanted wanted = wanted();
+        LockWait.Wanted wanted = wanted();
         long minHoldMs = Durations.ms("--min-hold", minHoldSeconds, 0, LONGEST_HOLD_SECONDS);
         // To wait would run the job on every machine, one after the other.
         Duration waitTime = minHoldMs > 0 ? Duration.ZERO : null;
         if (waitSeconds != null) {
             waitTime = Duration.ofMillis(Durations.ms("--wait", waitSeconds, 0, LONGEST_WAIT_SECONDS));
         }
-        if (conflictStatus < 0 || conflictStatus > HIGHEST_STATUS) {
-            throw CommandFailure.usage("--conflict-exit-code must be 0 to 255, not " + conflictStatus);
-        }
+        checkStatus("--conflict-exit-code", conflictStatus, 0);
+        checkStatus("--lost-exit-code", lostStatus, 1);
         try (Hold hold = new Hold(shell(), client, options, minHoldMs)) {
             hold.acquire(wanted, waitTime);
-            return hold.run();
+            return runUnder(hold);
         } catch (LockServiceException refusal) {
-            if (!Hold.isConflict(refusal)) {
+            if (!NotedRequests.isConflict(refusal)) {
                 throw refusal;
             }
             shell().failed(refusal);
@@ -121,15 +133,49 @@ public final class LockCommand extends CellCommand {
         }
     }
 
-    private Wanted wanted() {
+    private int runUnder(Hold hold) throws InterruptedException {
+        if (!hold.isUsable()) {
+            return afterLoss(shell().failed(CommandFailure.refused(
+                    "lock-lost", "the lock was lost before the command started; try again")));
+        }
+        int status = hold.run();
+        return hold.wasStopped() ? afterLoss(status) : status;
+    }
+
+    private int afterLoss(int status) {
+        return Objects.requireNonNullElse(lostStatus, status == 0 ? ExitStatus.REFUSED : status);
+    }
+
+    private static void checkStatus(String option, @Nullable Integer status, int lowest) {
+        if (status != null && (status < lowest || status > HIGHEST_STATUS)) {
+            throw CommandFailure.usage(option + " must be " + lowest + " to " + HIGHEST_STATUS + ", not " + status);
+        }
+    }
+
+    private LockWait.Wanted wanted() {
         LockOptions how = options.lock();
         if (permits == null) {
-            return Wanted.lock(options.name(), shared ? how.withMode(LockMode.SHARED) : how);
+            return LockWait.Wanted.lock(
+                    options.name(), shared ? how.withMode(LockMode.SHARED) : how, options.stopMarginMs());
         } else if (shared) {
             throw CommandFailure.usage("a permit cannot be shared; give --permits or --shared, but not both");
         } else if (permits < 1 || permits > MOST_PERMITS) {
             throw CommandFailure.usage("--permits must be 1 to " + MOST_PERMITS + ", not " + permits);
         }
-        return Wanted.permit(named(options.name()), permits, how);
+        return permit(named(options.name()), permits, how);
+    }
+
+    private LockWait.Wanted permit(String name, int count, LockOptions how) {
+        try {
+            Checked.nodeName("a semaphore", name);
+        } catch (IllegalArgumentException wrong) {
+            throw CommandFailure.of(wrong);
+        }
+        return new LockWait.Wanted(
+                name,
+                (session, left) -> DistributedSemaphore.of(session, name, count)
+                        .request(new PermitOptions(left, how.note(), how.lockDelayMs())),
+                options.stopMarginMs(),
+                null);
     }
 }

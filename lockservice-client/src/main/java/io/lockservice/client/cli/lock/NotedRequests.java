@@ -1,0 +1,102 @@
+package io.lockservice.client.cli.lock;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockWait;
+import io.lockservice.client.lock.PendingLock;
+import io.lockservice.client.protocol.Checked;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** Requests for a lock that tell the user why they have to wait. Confined to the loop. */
+final class NotedRequests {
+    private final LockWait.Wanted plain;
+    private final Notes notes;
+    private final String role;
+    private boolean hasWaited;
+    private int setbacks;
+
+    private NotedRequests(LockWait.Wanted plain, Notes notes, String role) {
+        this.plain = plain;
+        this.notes = notes;
+        this.role = role;
+    }
+
+    /** {@code role} completes the words "lockctl is still". */
+    static LockWait.Wanted of(LockWait.Wanted plain, Notes notes, String role) {
+        NotedRequests noted = new NotedRequests(plain, notes, role);
+        return new LockWait.Wanted(plain.name(), noted::request, plain.stopMarginMs(), noted::setBack);
+    }
+
+    /** Whether {@code failure} says that somebody else has the lock, or had it until a moment ago. */
+    static boolean isConflict(Throwable failure) {
+        return failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED.label());
+    }
+
+    private PendingLock request(Session session, @Nullable Duration limit) {
+        return hasWaited && Duration.ZERO.equals(limit)
+                ? plain.request().apply(session, limit)
+                : new Request(session, limit);
+    }
+
+    private void setBack(Throwable failure) {
+        // Print fewer and fewer messages, so that a long outage does not fill the log. The shell reports a 401.
+        if (Integer.bitCount(++setbacks) == 1 && Finality.of(failure) != Finality.UNAUTHENTICATED) {
+            notes.add(ExitStatus.message(failure) + "; lockctl is still " + role);
+        }
+    }
+
+    /** Asks without waiting first, because only a refusal names the holder. */
+    private final class Request extends PendingLock {
+        private final Session session;
+        private final @Nullable Duration limit;
+        private PendingLock step;
+
+        Request(Session session, @Nullable Duration limit) {
+            super(session.client().loop());
+            this.session = session;
+            this.limit = limit;
+            this.step = plain.request().apply(session, Duration.ZERO);
+            step.held().recover(this::queue).onComplete(this::granted, promise::tryFail);
+        }
+
+        @Override
+        public Future<Void> cancel() {
+            promise.tryFail(new CancellationException());
+            return step.cancel();
+        }
+
+        private Future<HeldLock> queue(Throwable failure) {
+            if (!(failure instanceof LockServiceException refusal) || !isConflict(refusal) || held().isComplete()) {
+                return Future.failedFuture(failure);
+            }
+            hasWaited = true;
+            notes.add("waiting for " + plain.name() + ", "
+                    + (refusal instanceof LockHeldException held
+                                    && !held.holders().isEmpty()
+                            ? ExitStatus.holders(held)
+                            : refusal.detail()));
+            Duration left = limit == null ? null : Checked.wait(limit.minusMillis(waitedMs()));
+            if (Duration.ZERO.equals(left)) {
+                return Future.failedFuture(failure);
+            }
+            step = plain.request().apply(session, left);
+            return step.held();
+        }
+
+        private void granted(HeldLock lock) {
+            setbacks = 0;
+            if (!promise.tryComplete(lock)) {
+                lock.release();
+            }
+        }
+    }
+}
