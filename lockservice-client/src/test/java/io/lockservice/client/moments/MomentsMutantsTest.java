@@ -37,7 +37,7 @@ class MomentsMutantsTest {
     @Test
     void aRefusalThatEndsAWaitIsFound() throws Exception {
         MutantLoader mutant = new MutantLoader(
-                directory, "internal/Retries", "finality == Finality.UNAUTHENTICATED && wasAccepted", "false");
+                directory, "internal/Retries", "finality == Finality.UNAUTHENTICATED && wasAccepted()", "false");
 
         assertThat(firstFault(mutant)).containsPattern("has no limit, but ends with .* unauthenticated");
     }
