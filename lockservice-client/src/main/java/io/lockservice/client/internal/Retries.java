@@ -66,12 +66,17 @@ public final class Retries {
         this.keys = keys;
     }
 
-    /** The cell has given a final answer, so it accepts this client's credentials. {@code tookMs} is negative if the call has waited there. */
-    public void answered(long tookMs) {
+    /** A replica has accepted this client's credentials. */
+    public void identityAccepted() {
         answers++;
+        refusedIdentity = null;
+    }
+
+    /** The cell has given a final answer. {@code tookMs} is negative if the call has waited there. */
+    public void answered(long tookMs) {
+        identityAccepted();
         outage = null;
         lastAnswerMs = tookMs < 0 ? lastAnswerMs : tookMs;
-        refusedIdentity = null;
     }
 
     /** A call has failed at all replicas. */
