@@ -6,7 +6,6 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.log.Configuration;
-import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Journal;
 import io.lockservice.log.Member;
 import io.lockservice.process.Waiting;
@@ -102,11 +101,6 @@ final class WiredDrivers implements AutoCloseable {
 
     ReplicaDriver driver(int id) {
         return java.util.Objects.requireNonNull(drivers.get(id));
-    }
-
-    /** Tells a replica how much space its disk has. */
-    void tellRoom(int id, DiskSpace room) {
-        context.runOnContext(onLoop -> driver(id).onDiskSpaceChanged(room));
     }
 
     /** The replica that leads and serves; 0 if there is none. */

@@ -71,11 +71,6 @@ final class Wire implements AutoCloseable {
         return this;
     }
 
-    /** Closes the sending direction. Replies can still be read. */
-    void halfClose() throws IOException {
-        socket.shutdownOutput();
-    }
-
     /** Reads one reply to a request that was not HEAD. */
     Response read() throws IOException {
         return read(true);
