@@ -1,7 +1,7 @@
 'use strict';
 // Does what the shared scenarios say. Driver.java has the commands.
 
-const { existsSync } = require('node:fs');
+const { existsSync, readFileSync, rmSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { setFlagsFromString } = require('node:v8');
@@ -31,6 +31,47 @@ async function lead(lock) {
     console.log(`stopped ${lock.token}`);
 }
 
+/** @param {unknown} [cause] */
+const ownError = (cause) => Object.assign(new Error('a bad record', { cause }), { code: 'own' });
+
+/**
+ * The work under one hold. Part.java has its orders.
+ * @param {string} name @param {string} part @param {import('../lib/index.js').Lock} lock
+ */
+async function obey(name, part, { token, sequencer, signal }) {
+    console.log(`${part} begins ${token}`);
+    const file = `${part}.${token}`;
+    for (let isTold = false; ; await sleep(50)) {
+        if (!isTold && signal.aborted) {
+            isTold = true;
+            console.log(`${part} told ${token}`);
+        }
+        if (!existsSync(file)) continue;
+        const [write, end] = readFileSync(file, 'utf8').split(' ');
+        rmSync(file);
+        try {
+            if (write !== '-') {
+                const content = 'x'.repeat(write === 'flood' ? 2000 : 1);
+                const version = await client.write(`${name}-data`, content, write === 'unfenced' ? {} : { sequencer });
+                console.log(`${part} wrote ${token} ${version}`);
+            }
+        } catch (error) {
+            console.log(`${part} wrote ${token} error ${Object(error).code}`);
+            if (end === 'throw') throw error;
+            if (end === 'wrap') throw ownError(error);
+        }
+        if (end === 'fail') throw ownError();
+        if (end === 'return') return;
+    }
+}
+
+/** @param {string} part @param {Promise<unknown>} call */
+const play = (part, call) =>
+    call.then(
+        () => console.log(`${part} ended ok`),
+        (error) => console.log(`${part} ended error ${error.code} ${error}`),
+    );
+
 /** @type {Record<string, (...words: string[]) => unknown>} */
 const commands = {
     async lock(name, waitMs) {
@@ -44,6 +85,16 @@ const commands = {
             if (looks) lock.signal.addEventListener('abort', () => existsSync(end) || console.log(`told ${name}`));
             while (!existsSync(end)) await sleep(50);
         }),
+    hold: (name, part, waitMs) =>
+        play(
+            part,
+            client.withLock(name, (lock) => obey(name, part, lock), { waitMs: waitMs ? Number(waitMs) : undefined }),
+        ),
+    stand: (name, part, retry) =>
+        play(
+            part,
+            client.elect(name, (lock) => obey(name, part, lock), { retryOnError: Boolean(retry) }),
+        ),
     async cycle(name, count) {
         for (let i = 0; i < Number(count); i++) await client.withLock(name, () => sleep(5));
     },

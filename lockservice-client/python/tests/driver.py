@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import asyncio
 import gc
+import logging
 import os
 import sys
 import threading
 import time
 import tracemalloc
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import lockservice
 
@@ -22,6 +26,65 @@ client = lockservice.Client(
 def say(line: str) -> None:
     # Without a buffer, because Python aborts if a thread holds its mutex at the exit.
     os.write(1, f"{line}\n".encode())
+
+
+class OwnError(Exception):
+    code = "own"
+
+
+class Work:
+    """The work under one hold. Part.java has its orders."""
+
+    def __init__(self, part: str, held: lockservice.Lock) -> None:
+        self.part, self.held = part, held
+        self.is_told = False
+        say(f"{part} begins {held.token}")
+
+    def run(self) -> None:
+        while self.obey(self.held.wait_lost(0)):
+            time.sleep(0.05)
+
+    async def run_async(self) -> None:
+        lost = asyncio.create_task(self.held.lost())
+        try:
+            while await asyncio.to_thread(self.obey, lost.done()):
+                await asyncio.sleep(0.05)
+        finally:
+            lost.cancel()
+
+    def obey(self, is_lost: bool) -> bool:
+        """Returns whether the work goes on."""
+        if is_lost and not self.is_told:
+            self.is_told = True
+            say(f"{self.part} told {self.held.token}")
+        file = Path(f"{self.part}.{self.held.token}")
+        if not file.exists():
+            return True
+        write, end = file.read_text().split()
+        file.unlink()
+        try:
+            if write != "-":
+                content = "x" * (2000 if write == "flood" else 1)
+                sequencer = None if write == "unfenced" else self.held.sequencer
+                version = client.write(f"{self.held.name}-data", content, sequencer=sequencer)
+                say(f"{self.part} wrote {self.held.token} {version}")
+        except lockservice.Error as error:
+            say(f"{self.part} wrote {self.held.token} error {error.code}")
+            if end == "throw":
+                raise
+            if end == "wrap":
+                raise OwnError("a bad record") from error
+        if end == "fail":
+            raise OwnError("a bad record")
+        return end != "return"
+
+
+def play(part: str, call: Callable[[], object]) -> None:
+    try:
+        call()
+        say(f"{part} ended ok")
+    except (lockservice.Error, OwnError) as error:
+        say(f"{part} ended error {error.code} {error}")
 
 
 class Commands:
@@ -46,6 +109,19 @@ class Commands:
                     looks = ""
                     say(f"told {name}")
                 time.sleep(0.05)
+
+    def hold(self, name: str, part: str, wait_ms: str = "") -> None:
+        play(part, lambda: self.run_block(client.lock(name, wait=int(wait_ms) / 1000 if wait_ms else None), part))
+
+    def stand(self, name: str, part: str, retry: str = "") -> None:
+        play(part, lambda: self.run_candidate(name, part, bool(retry)))
+
+    def run_block(self, lock: lockservice.Lock, part: str) -> None:
+        with lock as held:
+            Work(part, held).run()
+
+    def run_candidate(self, name: str, part: str, retries: bool) -> None:
+        client.elect(name, lambda held: Work(part, held).run(), retry_on_error=retries)
 
     def cycle(self, name: str, count: str) -> None:
         for _ in range(int(count)):
@@ -141,6 +217,27 @@ class Commands:
         client.close()
 
 
+class AsyncCommands(Commands):
+    """Runs `hold` and `stand` as tasks of one event loop."""
+
+    def __init__(self) -> None:
+        self.loop = asyncio.new_event_loop()
+        threading.Thread(target=self.loop.run_forever, daemon=True).start()
+
+    def run_block(self, lock: lockservice.Lock, part: str) -> None:
+        async def block() -> None:
+            async with lock as held:
+                await Work(part, held).run_async()
+
+        asyncio.run_coroutine_threadsafe(block(), self.loop).result()
+
+    def run_candidate(self, name: str, part: str, retries: bool) -> None:
+        async def lead(held: lockservice.Lock) -> None:
+            await Work(part, held).run_async()
+
+        asyncio.run_coroutine_threadsafe(client.elect(name, lead, retry_on_error=retries), self.loop).result()
+
+
 def run(commands: Commands, verb: str, *arguments: str) -> None:
     try:
         result = getattr(commands, verb)(*arguments)
@@ -150,6 +247,7 @@ def run(commands: Commands, verb: str, *arguments: str) -> None:
 
 
 if __name__ == "__main__":
-    commands = Commands()
+    logging.basicConfig(level=logging.INFO)
+    commands = AsyncCommands() if os.environ.get("DRIVER_ASYNCIO") else Commands()
     for line in sys.stdin:
         threading.Thread(target=run, args=(commands, *line.rstrip("\n").split("\t")), daemon=True).start()

@@ -43,13 +43,24 @@ func main() {
 		go func() {
 			result, err := run(context.Background(), words[0], words[1], words[2], words[3])
 			if err != nil {
-				failed := &lockservice.Error{}
-				errors.As(err, &failed)
-				result = fmt.Sprint("error ", failed.Code, " ", err)
+				result = outcome(err)
 			}
 			fmt.Println(words[0]+":", result)
 		}()
 	}
+}
+
+func outcome(err error) string {
+	failed := &lockservice.Error{}
+	switch {
+	case err == nil:
+		return "ok"
+	case errors.As(err, &ownError{}):
+		failed.Code = "own"
+	default:
+		errors.As(err, &failed)
+	}
+	return fmt.Sprint("error ", failed.Code, " ", err)
 }
 
 func ms(number string) time.Duration {
@@ -70,6 +81,10 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 		return lock(ctx, name, second)
 	case "work":
 		return "ok", work(ctx, name, second, third != "")
+	case "hold":
+		return "ok", part{name, second}.hold(ctx, third)
+	case "stand":
+		return "ok", part{name, second}.stand(ctx, third != "")
 	case "cycle":
 		return "ok", cycle(ctx, name, second)
 	case "many":

@@ -3,6 +3,7 @@ package io.lockservice.client.languages;
 import static io.lockservice.client.testkit.LockServiceCell.await;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** One address whose TCP connections go to several replicas in turn. Unlike a {@link Relay}, it carries channels. */
 final class Balancer implements AutoCloseable {
@@ -25,6 +27,9 @@ final class Balancer implements AutoCloseable {
     private int accepted;
     private volatile long delayMs;
     private volatile boolean hasResumed;
+    private volatile boolean isSilent;
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicLong fullQuotas = new AtomicLong();
 
     Balancer(String... replicas) {
         urls = List.of(replicas);
@@ -38,6 +43,21 @@ final class Balancer implements AutoCloseable {
     /** How many connections it has accepted so far. */
     synchronized int accepted() {
         return accepted;
+    }
+
+    /** How many bytes the clients have sent to a replica so far. */
+    long sentBytes() {
+        return sentBytes.get();
+    }
+
+    /** How many replies have said that a quota is full. */
+    long fullQuotas() {
+        return fullQuotas.get();
+    }
+
+    /** Drops all bytes until the next {@link #leadTo}. The connections stay open. */
+    void silence() {
+        isSilent = true;
     }
 
     boolean hasResumedTls() {
@@ -54,6 +74,7 @@ final class Balancer implements AutoCloseable {
         urls = List.of(replicas);
         connections.forEach(NetSocket::close);
         connections.clear();
+        isSilent = false;
     }
 
     private synchronized void connect(NetSocket in) {
@@ -67,9 +88,19 @@ final class Balancer implements AutoCloseable {
         client.connect(replica.getPort(), replica.getHost())
                 .onFailure(down -> in.close())
                 .onSuccess(out -> {
-                    in.pipeTo(out);
+                    in.handler(bytes -> {
+                        sentBytes.addAndGet(bytes.length());
+                        pass(bytes, out);
+                    });
+                    in.endHandler(ended -> out.close()).resume();
                     carry(out, in, delayMs);
                 });
+    }
+
+    private void pass(Buffer bytes, NetSocket to) {
+        if (!isSilent) {
+            to.write(bytes);
+        }
     }
 
     /** Timers with the same delay fire in the order in which they were set. */
@@ -79,11 +110,14 @@ final class Balancer implements AutoCloseable {
                 if (HexFormat.of().formatHex(bytes.getBytes()).contains(RESUMES)) {
                     hasResumed = true;
                 }
-                to.write(bytes);
+                if (bytes.toString().contains("quota-exceeded")) {
+                    fullQuotas.incrementAndGet();
+                }
+                pass(bytes, to);
             });
             from.endHandler(ended -> to.close());
         } else {
-            from.handler(bytes -> vertx.setTimer(lateMs, due -> to.write(bytes)));
+            from.handler(bytes -> vertx.setTimer(lateMs, due -> pass(bytes, to)));
             from.closeHandler(closed -> vertx.setTimer(lateMs, due -> to.close()));
         }
     }

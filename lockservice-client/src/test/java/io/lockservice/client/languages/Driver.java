@@ -22,6 +22,8 @@ import java.util.regex.Pattern;
  * <pre>
  * lock NAME [WAIT_MS]            the token. Prints "lost" when the lock is lost or released
  * work NAME FILE [looks]         a block that runs until the file exists. Prints "works NAME TOKEN", and with "looks" also "told NAME"
+ * hold NAME PART [WAIT_MS]       a block whose work follows the orders of a {@link Part}
+ * stand NAME PART [retry]        a candidate with such work
  * cycle NAME COUNT               takes and releases a lock so often
  * many PREFIX COUNT              takes so many locks, and keeps them. Prints "lost" for each that it loses
  * remaining                      the milliseconds for which the last lock is certainly held
@@ -46,7 +48,8 @@ import java.util.regex.Pattern;
  * <p>The scenarios put their faults between a driver and the addresses that it is given. So a library learns other replicas only if the
  * variable DRIVER_DISCOVERS is 1.
  *
- * <p>The driver of lockctl has only work, elect, register, follow, read, watch and close. It prints no result for register.
+ * <p>The driver of lockctl has only work, hold, stand, elect, register, follow, read, watch and close. It prints no result for hold, stand
+ * and register.
  */
 final class Driver implements AutoCloseable {
 
@@ -56,8 +59,12 @@ final class Driver implements AutoCloseable {
     record Settings(Duration lease, Duration timeout, Map<String, String> variables) {}
 
     Driver(Language language, Path sources, Settings settings) throws IOException, InterruptedException {
+        this(language, language.driver(sources), settings);
+    }
+
+    Driver(Language language, List<String> driver, Settings settings) throws IOException {
         this.language = language;
-        List<String> command = new ArrayList<>(language.driver(sources));
+        List<String> command = new ArrayList<>(driver);
         command.add(Long.toString(settings.lease().toMillis()));
         command.add(Long.toString(settings.timeout().toMillis()));
         program = new RunningProgram(Language.program(command, settings.variables()));
@@ -127,7 +134,7 @@ final class Driver implements AutoCloseable {
 
     @Override
     public String toString() {
-        List<String> lines = program.all("^(?!believes|remaining|follows)(.+)");
+        List<String> lines = program.all("^(?!believes|remaining|follows|\\s+at )(.+)");
         return language + ":\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
     }
 }

@@ -11,7 +11,6 @@ import java.util.concurrent.Future;
 /** A driver for each language. They take each step together, so that one fault of the cell serves all of them. */
 final class Drivers implements AutoCloseable {
     private final List<Driver> all = new ArrayList<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
 
     interface Step {
         void take(Driver driver) throws Exception;
@@ -32,6 +31,20 @@ final class Drivers implements AutoCloseable {
     }
 
     void each(Step step) throws InterruptedException {
+        each(all, step);
+    }
+
+    /** Lets these drivers take a step at once, and reports all that fail. */
+    static void each(List<Driver> all, Step step) throws InterruptedException {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            each(all, step, threads);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static void each(List<Driver> all, Step step, ExecutorService threads) throws InterruptedException {
         List<Future<Driver>> steps = new ArrayList<>();
         for (Driver each : all) {
             steps.add(threads.submit(() -> {
@@ -39,18 +52,22 @@ final class Drivers implements AutoCloseable {
                 return each;
             }));
         }
+        List<AssertionError> failures = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
             try {
                 steps.get(i).get();
             } catch (ExecutionException failed) {
-                throw new AssertionError(failed.getCause() + " in " + all.get(i), failed);
+                failures.add(new AssertionError(failed.getCause() + " in " + all.get(i), failed));
             }
+        }
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+            throw failures.get(0);
         }
     }
 
     @Override
     public void close() {
         all.forEach(Driver::close);
-        threads.shutdownNow();
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Does what the shared scenarios say, with {@link LockService} alone. {@link Driver} has the commands. */
 final class JavaDriver {
-    private static final PrintStream OUT = new PrintStream(System.out, true, UTF_8);
+    static final PrintStream OUT = new PrintStream(System.out, true, UTF_8);
 
     private final LockService cell;
     private final AtomicReference<@Nullable UnknownOutcomeException> unknown = new AtomicReference<>();
@@ -91,6 +91,8 @@ final class JavaDriver {
                         file -> OUT.println("seen " + file.map(CellFile::text).orElse("-")));
             case "follow" -> cell.follow(name, all -> all.forEach(each -> OUT.println("follows " + each.id())));
             case "work" -> work(name, Path.of(second), !third.isEmpty());
+            case "hold" -> new JavaPart(cell, name, second).hold(third);
+            case "stand" -> new JavaPart(cell, name, second).stand(!third.isEmpty());
             case "cycle" -> cycle(name, Integer.parseInt(second));
             case "many" -> many(name, Integer.parseInt(second));
             case "close" -> cell.close();

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The languages that have a client, and how to run their programs. */
 public enum Language {
     PYTHON,
+    /** Python, whose driver runs {@code hold} and {@code stand} on an event loop. */
+    ASYNCIO,
     GO,
     NODE,
     JAVA,
@@ -32,6 +35,13 @@ public enum Language {
     private static final String JAVA_CLASS_PATH =
             System.getProperty("driver.class.path", System.getProperty("java.class.path"));
 
+    /** The process that runs the tests checks the bytecode of the same classes. */
+    static final List<String> QUICK_JVM = List.of(
+            "-XX:+UseSerialGC",
+            "-XX:CompileThresholdScaling=5",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
+
     private static final Map<Path, String> GO_DRIVERS = new ConcurrentHashMap<>();
 
     @Override
@@ -40,24 +50,31 @@ public enum Language {
     }
 
     public Path sources() {
-        return Path.of(toString()).toAbsolutePath();
+        return this == ASYNCIO ? PYTHON.sources() : Path.of(toString()).toAbsolutePath();
     }
 
     /** The command of the driver, with the client in {@code sources}. */
     public List<String> driver(Path sources) throws IOException, InterruptedException {
         return switch (this) {
             case PYTHON -> List.of("env", "PYTHONPATH=" + sources, "python3", sources + "/tests/driver.py");
+            case ASYNCIO ->
+                Stream.concat(Stream.of("env", "DRIVER_ASYNCIO=1"), PYTHON.driver(sources).stream())
+                        .toList();
             case GO -> List.of(goDriver(sources));
             case NODE -> List.of("env", "node", sources + "/test/driver.js");
             case JAVA -> Programs.java(JavaDriver.class, JAVA_CLASS_PATH, List.of("-XX:+UseSerialGC"));
             case LOCKCTL ->
-                Stream.concat(
-                                Stream.of("bash", "src/test/scripts/lockctl-driver"),
-                                Programs.java(
-                                        Main.class, System.getProperty("java.class.path"), List.of("-XX:+UseSerialGC"))
-                                        .stream())
+                Stream.concat(Stream.of("bash", "src/test/scripts/lockctl-driver"), lockctl().stream())
                         .toList();
         };
+    }
+
+    static List<String> lockctl() {
+        // The jar of lockctl has no SLF4J, which would print a warning at each start.
+        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(each -> !each.contains("slf4j"))
+                .collect(Collectors.joining(File.pathSeparator));
+        return Programs.java(Main.class, classPath, QUICK_JVM);
     }
 
     private static String goDriver(Path sources) throws IOException, InterruptedException {

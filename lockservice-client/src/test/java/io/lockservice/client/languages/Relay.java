@@ -33,6 +33,8 @@ final class Relay implements AutoCloseable {
         REPLIES_LOST,
         /** Each DELETE gets the proxy's own error page. */
         DELETIONS_REFUSED,
+        /** Keep-alives and watches get no replies, so a client hears of nothing unless it asks. */
+        NO_NEWS,
         /** Nothing passes, and the connections stay open. */
         SILENT
     }
@@ -66,9 +68,10 @@ final class Relay implements AutoCloseable {
     }
 
     /** Returns whether the traffic was held up. */
-    private synchronized boolean awaitEndOfSilence() throws InterruptedException {
-        boolean wasSilent = fault == Fault.SILENT;
-        while (fault == Fault.SILENT) {
+    private synchronized boolean awaitEndOfSilence(boolean isNews) throws InterruptedException {
+        boolean wasSilent = false;
+        while (fault == Fault.SILENT || (isNews && fault == Fault.NO_NEWS)) {
+            wasSilent = true;
             wait();
         }
         return wasSilent;
@@ -79,9 +82,9 @@ final class Relay implements AutoCloseable {
             byte[] body = exchange.getRequestBody().readAllBytes();
             if (fault == Fault.DELETIONS_REFUSED && exchange.getRequestMethod().equals("DELETE")) {
                 reply(exchange, 502, "<h1>Bad Gateway</h1>".getBytes(StandardCharsets.UTF_8));
-            } else if (!awaitEndOfSilence()) {
+            } else if (!awaitEndOfSilence(false)) {
                 HttpResponse<byte[]> answer = forward(exchange, replica, body);
-                if (!awaitEndOfSilence()
+                if (!awaitEndOfSilence(exchange.getRequestURI().getPath().matches(".*/(keepalive|events)"))
                         && !losesReply(exchange.getRequestHeaders().getFirst("Idempotency-Key"))) {
                     answer.headers().map().forEach((name, values) -> {
                         if (passes(name)) {

@@ -59,7 +59,7 @@ class ReleasedClientsTest {
 
     private static List<String> api(Language language, Path sources) throws Exception {
         String printer = switch (language) {
-            case PYTHON -> "python3 tests/api.py";
+            case PYTHON, ASYNCIO -> "python3 tests/api.py";
             case GO -> "go run -buildvcs=false ./internal/api";
             case NODE -> {
                 assertTrue(

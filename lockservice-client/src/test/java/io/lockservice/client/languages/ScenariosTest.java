@@ -140,18 +140,6 @@ class ScenariosTest {
                 .isEmpty();
     }
 
-    /** Waits until a driver leads with a token that the cell has issued after {@code token}. */
-    private static void awaitLeadingAfter(Driver driver, long token) {
-        until(
-                "it leads again",
-                () -> driver.program.all("^leads (\\d+)").stream().anyMatch(each -> Long.parseLong(each) > token));
-    }
-
-    private static long newestToken(Driver driver) {
-        List<String> all = driver.program.all("^leads (\\d+)");
-        return Long.parseLong(all.get(all.size() - 1));
-    }
-
     @Test
     void filesServicesAndSessionsWorkAndAProgramThatEndsGivesEverythingBack() throws Exception {
         try (Drivers drivers = drivers(LONG)) {
@@ -337,7 +325,7 @@ class ScenariosTest {
 
     @Test
     @Tag("clients")
-    void aForcedReleaseEndsALockAndALeadership() throws Exception {
+    void aForcedReleaseEndsALockOutsideABlock() throws Exception {
         try (Drivers drivers = drivers(LONG)) {
             drivers.each(driver -> {
                 lock(driver);
@@ -345,12 +333,6 @@ class ScenariosTest {
                 driver.awaitLine("lost");
                 assertEquals("0", driver.ask("remaining"));
                 assertEquals("error sequencer-invalid", driver.ask("fenced", name(driver, "fenced")));
-
-                leadAndRegister(driver);
-                long led = newestToken(driver);
-                await(operator.execute(Operation.delete(path("locks", driver, "election") + "?force=true")));
-                driver.awaitLine("stopped " + led);
-                awaitLeadingAfter(driver, led);
             });
         }
     }
@@ -484,10 +466,11 @@ class ScenariosTest {
 
     @Test
     @Tag("clients")
-    void afterARestoreLocksAreLostAndEverythingElseComesBack(@TempDir Path directory) throws Exception {
+    void afterARestoreALockOutsideABlockIsLostAndWatchesAndRegistrationsComeBack(@TempDir Path directory)
+            throws Exception {
         try (Drivers drivers = drivers(LONG)) {
             drivers.each(driver -> {
-                leadAndRegister(driver);
+                assertEquals("ok", driver.ask("register", service(), driver.language.toString()));
                 lock(driver);
                 put(driver, "saved");
             });
@@ -508,9 +491,7 @@ class ScenariosTest {
                 driver.awaitLine("lost");
                 driver.awaitLine("seen saved");
                 driver.await(".*(this client follows the cell)", 0);
-                awaitLeadingAfter(driver, token(driver));
                 until("it is registered again", () -> isRegistered(driver));
-                assertTrue(driver.ask("fenced", name(driver, "fenced")).startsWith(newestToken(driver) + " "));
             });
         }
     }

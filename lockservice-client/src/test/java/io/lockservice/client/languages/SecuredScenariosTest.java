@@ -172,6 +172,8 @@ class SecuredScenariosTest {
                 .results()
                 .filter(block -> block.group(1).equals(kind))
                 .map(block -> block.group(2))
+                // That program runs until it is stopped.
+                .filter(code -> !code.contains(RollingDeploymentsTest.LEADS))
                 .toList();
     }
 

@@ -12,7 +12,6 @@ import io.lockservice.client.Operation;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,7 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("clients")
 @Needs(LINUX)
 class SurroundingsTest {
-    private static final List<Language> ALL = List.of(Language.values());
+    private static final List<Language> ALL =
+            List.of(Language.PYTHON, Language.GO, Language.NODE, Language.JAVA, Language.LOCKCTL);
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(12);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -127,11 +127,7 @@ class SurroundingsTest {
     void allWorksOnASlowLineWithinTheUsersTimeout() throws Exception {
         try (CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC");
                 Balancer line = new Balancer(cell.urls()[0])) {
-            cell.members(1);
-            // lockctl would otherwise learn the replica's own address, and leave the line.
-            Files.writeString(
-                    cell.config(),
-                    Files.readString(cell.config()).replace("host: 127.0.0.1", "host: 127.0.0.2, listen: 127.0.0.1"));
+            OperatedCell.configureHiddenReplica(cell);
             cell.start(1);
             line.delayReplies(Duration.ofMillis(3_500));
             Duration lease = Duration.ofSeconds(24);
@@ -196,47 +192,10 @@ class SurroundingsTest {
         }
     }
 
-    @Test
-    void aShutdownTellsTheWorkWaitsForItAndThenReleases() throws Exception {
-        try (Team team = team(ALL, LONG, PATIENT, secured.withCertificate())) {
-            team.begin(true);
-            team.drivers.each(driver -> {
-                driver.send("close");
-                driver.awaitLine("told " + team.name(driver, "lock"));
-                driver.await("stopped (\\d+)", 0);
-            });
-            team.outlast(Duration.ofSeconds(2));
-            team.drivers.each(driver -> {
-                assertNotEquals("", team.holder(driver, "lock"));
-                assertEquals(List.of(), driver.results("close"));
-            });
-            team.endWork();
-            team.drivers.each(driver -> {
-                assertEquals("ok", driver.awaitResult("close", 0));
-                assertEquals(List.of("", "", "", ""), team.sessionsOf(driver));
-            });
-        }
-    }
-
-    /** lockctl kills such work instead. */
-    @Test
-    void ifTheWorkDoesNotEndAtAShutdownTheLeaseRunsOut() throws Exception {
-        try (Team team = team(Language.LIBRARIES, DEFAULT_LEASE, Duration.ofSeconds(3), secured.withCertificate())) {
-            team.drivers.each(driver -> {
-                driver.askUntil(who -> !who.startsWith("error"), "get", "/v1/whoami");
-                team.work(driver, "lock", false);
-                team.awaitWork(driver, "lock");
-                driver.ask("close");
-                assertNotEquals("", team.holder(driver, "lock"));
-                until("the lease is over", () -> team.holder(driver, "lock").isEmpty());
-            });
-            team.endWork();
-            team.drivers.each(driver -> assertEquals("error lock-lost", driver.awaitResult("work", 0)));
-        }
-    }
-
     @ParameterizedTest
-    @EnumSource(names = "LOCKCTL", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"ASYNCIO", "LOCKCTL"},
+            mode = EnumSource.Mode.EXCLUDE)
     void manyLocksOverTlsTakeFewConnections(Language language) throws Exception {
         try (Balancer counter = new Balancer(secured.url())) {
             Map<String, String> variables = new HashMap<>(secured.withCertificate());

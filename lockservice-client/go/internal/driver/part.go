@@ -1,0 +1,94 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"lockservice.invalid/lockservice"
+)
+
+// A part is a holder or a candidate whose work follows orders. Part.java has them.
+type part struct{ name, id string }
+
+type ownError struct{ cause error }
+
+func (ownError) Error() string   { return "a bad record" }
+func (e ownError) Unwrap() error { return e.cause }
+
+func (p part) hold(ctx context.Context, waitMs string) error {
+	if waitMs != "" {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, ms(waitMs))
+		defer cancel()
+	}
+	err := client.WithLock(ctx, p.name, p.work)
+	if errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, lockservice.ErrUnavailable) {
+		err = lockservice.ErrLockHeld
+	}
+	return p.ended(err)
+}
+
+func (p part) stand(ctx context.Context, retries bool) error {
+	var options []lockservice.LockOption
+	if retries {
+		options = append(options, lockservice.RetryOnError())
+	}
+	return p.ended(client.Elect(ctx, p.name, p.work, options...))
+}
+
+func (p part) ended(err error) error {
+	_, err = fmt.Println(p.id, "ended", outcome(err))
+	return err
+}
+
+func (p part) work(ctx context.Context, lock *lockservice.Lock) error {
+	fmt.Println(p.id, "begins", lock.Token)
+	file := fmt.Sprint(p.id, ".", lock.Token)
+	for isTold := false; ; time.Sleep(50 * time.Millisecond) {
+		if !isTold && ctx.Err() != nil {
+			isTold = true
+			fmt.Println(p.id, "told", lock.Token)
+		}
+		order, err := os.ReadFile(file)
+		if err != nil {
+			continue
+		}
+		os.Remove(file)
+		write, end, _ := strings.Cut(string(order), " ")
+		if write != "-" {
+			err = p.write(write, lock)
+		}
+		switch {
+		case end == "throw" && err != nil:
+			return err
+		case end == "wrap" && err != nil:
+			return ownError{err}
+		case end == "fail":
+			return ownError{}
+		case end == "return":
+			return nil
+		}
+	}
+}
+
+func (p part) write(how string, lock *lockservice.Lock) error {
+	size, options := 1, []lockservice.WriteOption{lockservice.FencedBy(lock.Sequencer)}
+	switch how {
+	case "flood":
+		size = 2000
+	case "unfenced":
+		options = nil
+	}
+	result, err := client.Write(context.Background(), p.name+"-data", make([]byte, size), options...)
+	if err != nil {
+		result = outcome(err)
+	}
+	fmt.Println(p.id, "wrote", lock.Token, result)
+	return err
+}

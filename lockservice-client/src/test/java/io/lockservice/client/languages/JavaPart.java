@@ -1,0 +1,103 @@
+package io.lockservice.client.languages;
+
+import io.lockservice.CellException;
+import io.lockservice.Hold;
+import io.lockservice.LockOption;
+import io.lockservice.LockService;
+import io.lockservice.WriteOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The commands {@code hold} and {@code stand} of the {@link JavaDriver}. {@link Part} has the orders of their work. */
+record JavaPart(LockService cell, String name, String id) {
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    void hold(String waitMs) {
+        try (Hold hold =
+                waitMs.isEmpty() ? cell.lock(name) : cell.tryLock(name, Duration.ofMillis(Long.parseLong(waitMs)))) {
+            work(hold);
+        } catch (Exception e) {
+            say("ended " + describe(e));
+            return;
+        }
+        say("ended ok");
+    }
+
+    void stand(boolean retries) {
+        try {
+            cell.elect(name, this::work, retries ? new LockOption[] {LockOption.retryOnError()} : new LockOption[0]);
+            say("ended ok");
+        } catch (Exception e) {
+            say("ended " + describe(e));
+        }
+    }
+
+    private void work(Hold hold) throws IOException, InterruptedException, OwnException {
+        say("begins " + hold.token());
+        while (!hold.waitLost(PAUSE)) {
+            if (!obey(hold)) {
+                return;
+            }
+        }
+        say("told " + hold.token());
+        while (obey(hold)) {
+            Thread.sleep(PAUSE.toMillis());
+        }
+    }
+
+    /** Returns whether the work goes on. */
+    private boolean obey(Hold hold) throws IOException, InterruptedException, OwnException {
+        Path file = Path.of(id + "." + hold.token());
+        if (!Files.exists(file)) {
+            return true;
+        }
+        String[] order = Files.readString(file).split(" ", -1);
+        Files.delete(file);
+        String end = order[1];
+        try {
+            if (!order[0].equals("-")) {
+                say("wrote " + hold.token() + " " + write(order[0], hold));
+            }
+        } catch (CellException | InterruptedException e) {
+            say("wrote " + hold.token() + " " + describe(e));
+            if (end.equals("throw")) {
+                throw e;
+            } else if (end.equals("wrap")) {
+                throw new OwnException(e);
+            }
+        }
+        if (end.equals("fail")) {
+            throw new OwnException(null);
+        }
+        return !end.equals("return");
+    }
+
+    private String write(String how, Hold hold) throws InterruptedException {
+        byte[] content = new byte[how.equals("flood") ? 2_000 : 1];
+        return how.equals("unfenced")
+                ? cell.write(name + "-data", content)
+                : cell.write(name + "-data", content, WriteOption.fencedBy(hold));
+    }
+
+    private static String describe(Exception e) {
+        if (e instanceof CellException failed) {
+            return "error " + failed.code() + " " + e;
+        }
+        return e instanceof OwnException ? "error own" : "error " + e;
+    }
+
+    private void say(String line) {
+        JavaDriver.OUT.println(id + " " + line);
+    }
+
+    private static final class OwnException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        OwnException(@Nullable Exception cause) {
+            super("a bad record", cause);
+        }
+    }
+}
