@@ -17,7 +17,7 @@ const { Turns } = require('./turns.js');
  * @property {boolean} [isUrgent] The last keep-alive was late.
  * @property {boolean} [isBackground] It does not keep the program running.
  * @property {boolean} [isRelease] It goes on when a close has ended all other calls.
- * @property {(() => number) | undefined} [leftMs] The time until the wait to which it belongs gives up.
+ * @property {(() => number) | undefined} [leftMs] The time until it must ask again. If none is left, its wait gives up.
  */
 /** @typedef {import('./index.d.ts').RequestOptions & Timing} Options */
 /** @typedef {import('./replica.js').Replica} Replica */

@@ -5,6 +5,27 @@ const { pathOf } = require('./cell.js');
 const { backoffMs, pause, stopwatch } = require('./clock.js');
 const { hasCode, unavailable, withoutEffect } = require('./errors.js');
 
+/** A call looks at its limit this often. A much longer gap shows that the program was stalled. */
+const LOOK_MS = 250;
+const STALL_MS = 1_000;
+
+/**
+ * Returns a function that says how long a call of a limited wait may go on before it must look again.
+ * @param {import('./cell.js').Cell} cell @param {number} limitMs
+ */
+function patience(cell, limitMs) {
+    const elapsed = stopwatch();
+    let lookedMs = 0;
+    return () => {
+        const nowMs = elapsed();
+        // A blocked event loop is no outage, so the cell gets its time again.
+        if (nowMs - lookedMs > STALL_MS) limitMs = Math.max(limitMs, nowMs);
+        lookedMs = nowMs;
+        // A cell that answers writes is only busy or far away.
+        return Math.min(LOOK_MS, cell.answerMs() - Math.min(nowMs - limitMs, cell.sinceWriteMs()));
+    };
+}
+
 /**
  * @param {import('./sessions.js').Sessions} sessions @param {string} name @param {import('./index.d.ts').LockOptions} options
  * @param {boolean} isCandidate also waits for a cell that the client has never reached
@@ -17,8 +38,7 @@ function acquire(sessions, name, options, isCandidate) {
     const path = pathOf('locks', name);
     const fields = { mode: shared ? 'shared' : 'exclusive', note, lockDelayMs };
     const elapsed = stopwatch();
-    // A cell that answers writes is only busy or far away.
-    const leftMs = () => cell.answerMs() - Math.min(elapsed() - (waitMs > 0 ? waitMs : 0), cell.sinceWriteMs());
+    const leftMs = waitMs === Infinity ? undefined : patience(cell, waitMs > 0 ? waitMs : 0);
     return sessions.untilClosing(options.signal, async (signal) => {
         /** @type {import('./session.js').Session | undefined} */
         let session;
@@ -35,7 +55,7 @@ function acquire(sessions, name, options, isCandidate) {
                 const reply = await session.request('PUT', path, { body, signal, leftMs });
                 session.setQueued(reply.status === 202);
                 if (reply.status !== 202) {
-                    await session.rely(signal, leftMs());
+                    await session.rely(signal, cell.answerMs() + (elapsed() < waitMs ? waitMs - elapsed() : 0));
                     return { session, grant: reply.json };
                 }
                 failures = 0;

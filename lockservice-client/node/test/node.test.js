@@ -131,6 +131,12 @@ test('only a candidate retries, and only until its signal aborts', async () => {
     await assert.rejects(client.lock(name, { retryOnError: true }), TypeError);
 });
 
+test('a blocked event loop does not pass for an outage', async () => {
+    const waiting = connect().lock('/ls/local/node/stalled', { waitMs: 0 });
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000);
+    await (await waiting).release();
+});
+
 test('bad settings fail at once and show no secret', async () => {
     for (const cell of [
         '',

@@ -31,7 +31,7 @@ class _Term:
         assert held._session
         self.held, self._session = held, held._session
         self.started = Stopwatch()
-        self.failure: Exception | None = None
+        self.failure: BaseException | None = None
         self._logged = threading.Lock()
         log.info("leads %s with token %d", held.name, held.token)
         self._session._log_loss = self.log_end
@@ -97,9 +97,9 @@ class Candidacy:
             try:
                 try:
                     await lead(term.held)
-                except Exception as error:
+                except (Exception, asyncio.CancelledError) as error:
                     term.failure = error
-                    if _hides_cancellation(error):
+                    if _is_cancellation(error, term.held):
                         raise
                 seconds = self._judge(term, await in_thread(term.is_confirmed))
             finally:
@@ -129,13 +129,14 @@ class Candidacy:
         return random.uniform(longest / 2, longest)
 
 
-def _hides_cancellation(error: BaseException) -> bool:
-    """Whether the work has failed while it cleaned up after the cancellation of its task."""
+def _is_cancellation(error: BaseException, held: Lock) -> bool:
+    """Whether the candidate's own task was cancelled. An error of the clean-up can hide that."""
     import asyncio
 
+    first = error
     # A timeout also cancels, but only a part of the work.
-    while error.__context__ and not isinstance(error, (asyncio.TimeoutError, asyncio.CancelledError)):
-        error = error.__context__
-    # Only from Python 3.11 on does a task know whether it was the one that was cancelled.
-    cancelling = getattr(asyncio.current_task(), "cancelling", lambda: True)
-    return isinstance(error, asyncio.CancelledError) and bool(cancelling())
+    while first.__context__ and not isinstance(first, (TimeoutError, asyncio.TimeoutError, asyncio.CancelledError)):
+        first = first.__context__
+    # Only from Python 3.11 on does a task know whether it was cancelled. After a loss, work often cancels its parts.
+    cancelling = getattr(asyncio.current_task(), "cancelling", lambda: first is error or held.is_held())
+    return isinstance(first, asyncio.CancelledError) and bool(cancelling())

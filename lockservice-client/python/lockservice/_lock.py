@@ -17,6 +17,9 @@ from ._session import Session, Sessions
 
 _T = TypeVar("_T")
 
+# A call looks at its limit more often than this, unless the program is stalled.
+_STALL_SECONDS = 1
+
 
 class Lock:
     """One hold of a lock, from `Client.lock`. Use it with `with`, `async with`, or `acquire` and `release`."""
@@ -36,6 +39,7 @@ class Lock:
         self._fields = fields
         self._wait = math.inf if wait is None else max(0, wait)
         self._started = Stopwatch()
+        self._looked = self._resumed = 0.0
         self._is_candidate = is_candidate
         self._session: Session | None = None
         self._worker: threading.Thread | None = None
@@ -83,8 +87,16 @@ class Lock:
     def _left(self) -> float:
         return self._wait - self._started.elapsed()
 
+    def _late(self) -> float:
+        """The time since the limit. It starts again after a stall of this program, which is no outage."""
+        now = self._started.elapsed()
+        if now - self._looked > _STALL_SECONDS:
+            self._resumed = now
+        self._looked = now
+        return now - max(self._wait, self._resumed)
+
     def _is_over(self) -> bool:
-        return self._is_released or self._sessions.is_closing() or self._sessions.cell.is_overdue(-self._left())
+        return self._is_released or self._sessions.is_closing() or self._sessions.cell.is_overdue(self._late())
 
     def _check_wanted(self) -> None:
         self._sessions.check_open()

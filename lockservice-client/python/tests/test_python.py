@@ -10,6 +10,7 @@ import socket
 import subprocess
 import sys
 import threading
+import time
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -215,6 +216,37 @@ class PythonTest(CellTest):
         with self.assertLogs("lockservice"), self.assertRaises(KeyError):
             asyncio.run(self.client.elect(self.name, lead, retry_on_error=True))
         self.assertIsNone(self.client.leader(self.name))
+
+    def test_a_cancellation_inside_the_work_ends_no_candidacy(self) -> None:
+        async def lead(held: lockservice.Lock) -> None:
+            if not steps:
+                return
+            is_lost, error = steps.pop()
+            if is_lost:
+                self.take_away(held)
+                await held.lost()
+            part = asyncio.ensure_future(asyncio.Event().wait())
+            part.cancel()
+            try:
+                await part
+            finally:
+                if error:
+                    raise error
+
+        steps: list[tuple[bool, Exception | None]] = [(False, TimeoutError()), (True, KeyError())]
+        if sys.version_info >= (3, 11):
+            steps += [(False, None), (True, None)]
+        with self.assertLogs("lockservice"):
+            asyncio.run(self.client.elect(self.name, lead, retry_on_error=True))
+        self.assertEqual([], steps)
+
+    def test_a_stalled_program_does_not_call_the_cell_unavailable(self) -> None:
+        def stall() -> str:
+            time.sleep(2)
+            return "host"
+
+        with patch("socket.gethostname", stall):
+            self.client.lock(self.name, wait=0).acquire().release()
 
     def test_a_close_ends_the_pause_between_two_terms(self) -> None:
         with ThreadPoolExecutor(1) as threads, patch("lockservice._election._FIRST_PAUSE_SECONDS", 3600):
