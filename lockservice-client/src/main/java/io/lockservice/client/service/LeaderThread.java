@@ -40,7 +40,8 @@ final class LeaderThread {
     }
 
     private synchronized boolean ignores() {
-        if (!isOrderly) {
+        // Once the lock is gone, another candidate may lead.
+        if (!isOrderly || !term.lock().isHeld()) {
             return false;
         }
         if (firstIgnoredNanos == null) {

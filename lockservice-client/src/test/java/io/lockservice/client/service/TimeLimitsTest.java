@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -132,6 +133,25 @@ class TimeLimitsTest {
         program.pass(LEASE_MS);
         assertTrue(program.get(() -> own.tryLock(NAME, Duration.ZERO)).token()
                 > terms.remove().token());
+    }
+
+    @Test
+    void theInterruptStopsTheCallsOfAFormerLeaderOnceItsLockIsGone() {
+        FutureTask<String> write = new FutureTask<>(() -> own.write(NAME + "-position", "late"));
+        CompletableFuture<Void> candidacy = own.async().startCandidacy(NAME, hold -> {
+            terms.add(hold);
+            mayEnd.acquireUninterruptibly();
+            assertFalse(hold.isHeld());
+            write.run();
+        });
+        program.passUntil("the program leads", 5, () -> !terms.isEmpty());
+        candidacy.cancel(true);
+        program.passUntil("the lock is free", 10_000, () -> !program.isLocked(NAME));
+        mayEnd.release();
+        program.passUntil("the write ends", 5, write::isDone);
+        assertInstanceOf(
+                InterruptedException.class,
+                assertThrows(ExecutionException.class, write::get).getCause());
     }
 
     @ParameterizedTest
