@@ -28,6 +28,8 @@ final class ClientChannel implements Wire.Listener {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int LIFE_SIGN_SHARE = 4;
     private static final int PROMPT_SHARE = 12;
+
+    private static final int ROUND_TRIPS_TO_OPEN = 3;
     private static final int CREDIT_SHARE = 4;
     private static final int GOING_AWAY = 1001;
 
@@ -47,7 +49,10 @@ final class ClientChannel implements Wire.Listener {
     private long lastNumber;
     private long heardNanos;
     private long usedNanos;
+
+    /** How long the opening took, or less if a reply has shown that the process was slow and not the line. */
     private long openingMs;
+
     private int creditAtBytes;
     private int owedBytes;
     private boolean isRetired;
@@ -87,6 +92,9 @@ final class ClientChannel implements Wire.Listener {
         exchange.timer(loop.later(call.timeoutMs(), () -> givenUp(id, exchange)));
         if (exchange.isPrompt()) {
             lookForPromptReplies();
+        } else if (messages.isKeepAlive() && isSilent()) {
+            // This repeats one that got no answer, so the lease cannot wait for the next look.
+            doubt();
         }
         if (outbox != null) {
             outbox.add(id, exchange);
@@ -230,6 +238,8 @@ final class ClientChannel implements Wire.Listener {
         owe(reply.id() % 2 == 1 ? 0 : bytes, wire);
         Response response = exchange == null ? null : exchange.take(reply);
         if (exchange != null && response != null) {
+            long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - exchange.queuedNanos());
+            openingMs = Math.min(openingMs, ROUND_TRIPS_TO_OPEN * tookMs);
             if (exchange.messages().isComplete()) {
                 forget(reply.id(), exchange);
             } else {
@@ -294,11 +304,14 @@ final class ClientChannel implements Wire.Listener {
             end("was not used for a minute", false);
             return;
         }
-        if (!exchanges.isEmpty()
-                && nowNanos - heardNanos >= TimeUnit.MILLISECONDS.toNanos(settings.attemptTimeoutMs())) {
+        if (!exchanges.isEmpty() && isSilent()) {
             doubt();
         }
         forgetLook = loop.later(settings.attemptTimeoutMs(), this::look);
+    }
+
+    private boolean isSilent() {
+        return loop.nanoTime() - heardNanos >= TimeUnit.MILLISECONDS.toNanos(settings.attemptTimeoutMs());
     }
 
     private void lookForPromptReplies() {

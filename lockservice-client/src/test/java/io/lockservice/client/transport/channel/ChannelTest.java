@@ -280,6 +280,20 @@ class ChannelTest {
     }
 
     @Test
+    void aRepeatedKeepAliveReplacesASilentChannelSoonAlsoAfterASlowStart() {
+        Future<Response> wait = await("/v1/locks/ls/local/x");
+        time.advanceMs(900);
+        replica.hello(256, 1_024);
+        time.advanceMs(100);
+        get("/v1/cell");
+        answer(replica.requests().get(1));
+        time.advanceMs(3_900);
+        keepAlive();
+        time.advanceMs(750);
+        assertTrue(wait.failed());
+    }
+
+    @Test
     void aReplicaThatIsSilentFromItsHelloOnIsFoundOutByTheFirstCall() {
         get("/v1/cell");
         time.advanceMs(500);
