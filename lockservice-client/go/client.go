@@ -81,7 +81,10 @@ func (c *Client) close() error {
 	for _, each := range idle {
 		each.abandon()
 	}
-	awaitAll(idle, longer(brief, timeout-since(started)), func(s *Session) chan struct{} { return s.deleted })
+	deleted := func(s *Session) chan struct{} { return s.deleted }
+	awaitAll(idle, brief, deleted)
+	// A lost session is about to expire anyway.
+	awaitAll(c.sessionsThat(func(s *Session) bool { return !s.hasWork && s.loss == "" }), timeout-since(started), deleted)
 	for _, each := range append(working, idle...) {
 		if !each.isDeleted() {
 			return ErrOutcomeUnknown.because(fmt.Errorf("session %s stays until its lease ends", each.ID))

@@ -69,7 +69,14 @@ func (c *Client) serveTerm(
 	ctx context.Context, name string, lock *Lock, lead func(context.Context, *Lock) error,
 ) (led time.Duration, stillLed bool, err error) {
 	// The caller's context may have ended, and the next leader should not have to wait for the lease.
-	defer lock.Release(context.Background())
+	defer func() {
+		if lock.loss() == "" {
+			_ = lock.Release(context.Background())
+		} else {
+			// The cell is probably away, so a wait would only delay the program's exit.
+			lock.session.abandon()
+		}
+	}()
 	began, logf := time.Now(), c.cell.options.Logf
 	logf("lockservice: leads %s with token %d", name, lock.Token)
 	var logged sync.Once

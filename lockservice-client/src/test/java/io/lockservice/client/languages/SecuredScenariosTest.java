@@ -159,6 +159,7 @@ class SecuredScenariosTest {
     @ValueSource(
             strings = {
                 "cd python; python3 -m unittest tests.test_python.PythonTest",
+                "cd go; go test -count=1 ./internal/tests",
                 "cd node; node --test test/node.test.js"
             })
     void theTestsOfALanguagePass(String command) throws Exception {
