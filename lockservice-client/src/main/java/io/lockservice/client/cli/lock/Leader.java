@@ -7,6 +7,7 @@ import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.election.Campaign;
 import io.lockservice.client.engine.Await;
+import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockWait;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,6 +21,7 @@ final class Leader implements Campaign.Work {
     private static final long MAX_PAUSE_MS = 30_000;
     private static final long LONG_RUN_MS = 10_000;
     private static final long CHECK_MS = 2_000;
+    private static final long LOOK_MS = 20;
 
     private final Shell shell;
     private final Loop loop;
@@ -72,7 +74,7 @@ final class Leader implements Campaign.Work {
     private @Nullable CommandFailure runTerm(Campaign.Term term) throws InterruptedException {
         hold.use(term.lock());
         try {
-            runWhileLeading();
+            runWhileLeading(term.lock());
         } catch (CommandFailure failure) {
             if (restartsInPlace) {
                 throw failure;
@@ -91,7 +93,7 @@ final class Leader implements Campaign.Work {
         return null;
     }
 
-    private void runWhileLeading() throws InterruptedException {
+    private void runWhileLeading(HeldLock lock) throws InterruptedException {
         int shortRuns = 0;
         while (hold.isUsable()) {
             long startNanos = loop.nanoTime();
@@ -103,12 +105,24 @@ final class Leader implements Campaign.Work {
             if (status != 0 && !restartsInPlace) {
                 throw CommandFailure.refused("command-failed", ended);
             }
+            if (!stillLeads(lock)) {
+                return;
+            }
             long ranMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);
             shortRuns = ranMs < LONG_RUN_MS ? shortRuns + 1 : 1;
             long pauseMs = restartPauses.delayMs(shortRuns);
             hold.notes().add(ended + "; still leading, restarting it in " + Durations.text(pauseMs));
             hold.pause(pauseMs);
         }
+    }
+
+    /** The command may have ended because it has learned of a loss first. What it has left behind stays guarded during the question. */
+    private boolean stillLeads(HeldLock lock) throws InterruptedException {
+        Future<Boolean> isValid = lock.check();
+        for (long waitedMs = 0; waitedMs < CHECK_MS && !isValid.isComplete() && hold.isUsable(); waitedMs += LOOK_MS) {
+            hold.pause(LOOK_MS);
+        }
+        return hold.isUsable() && !Boolean.FALSE.equals(isValid.result());
     }
 
     private record Turn(Campaign.Term term, Promise<Boolean> end) {}
