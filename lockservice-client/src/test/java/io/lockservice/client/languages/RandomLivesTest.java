@@ -85,8 +85,9 @@ class RandomLivesTest {
                             life.add(each, each.driver(each.sources()), random.nextInt(3) == 0);
                             life.awaitQueue();
                         }
+                        List<Life.Event> all = List.of(Life.Event.values());
                         while (events.size() < length) {
-                            Life.Event next = Life.Event.values()[random.nextInt(Life.Event.values().length)];
+                            Life.Event next = all.get(random.nextInt(all.size()));
                             events.add(next);
                             life.suffer(next);
                         }
