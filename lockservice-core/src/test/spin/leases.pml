@@ -2,15 +2,20 @@
 //
 // Three replicas elect leaders, which crash, are cut off, are suspended or hand over. Without LOCK, a client reads. With LOCK, it holds
 // a lock and sends keep-alives. A second client gets that lock when the session expires, and trusts it at once. The log is taken from
-// log.pml, and has two commands: StartEpoch, which also stands for a write, and ExpireSessions.
+// log.pml, and has two commands: StartEpoch, which also stands for a write, and ExpireSessions. With FOLLOW, the client reads at a follower,
+// and the call is that follower's question for the position.
 //
 // search lock:   LOCK=1 N1=11 N2=12
 // search read:   LOCK=0 N1=11 N2=12
+// search follow: LOCK=0 FOLLOW=1 N1=11 N2=12
 // search rivals: LOCK=0 N1=11 N2=12 N3=13
 // search return: LOCK=0 N1=11 N2=12 N3=21
 // search again:  LOCK=0 N1=11 N2=12 N3=22
 
 #define REPLICAS 3
+#ifndef FOLLOW
+#define FOLLOW 0
+#endif
 #include "common.h"
 
 // Each rule, the search that fails without it, and the mutant that takes it out of the Java code.
@@ -31,6 +36,9 @@ mtype = {
     EpochFirst,       // read: serves before its epoch has begun
     ReadWhenCurrent,  // read: answers reads without a lease
     ConfirmLater,     // read: a round from before a read confirms it
+    TellWhenCurrent,  // follow: a leader tells its position without knowing that it leads
+    AskAfterRead,     // follow: a read joins an earlier question
+    ApplyFirst,       // follow: a follower reads before it has applied the position
     RenewWhenCurrent, // lock: accepts keep-alives without knowing that it leads
     ReplyWhenCurrent, // lock: answers a waiting keep-alive without knowing that it leads
     RenewAtReply,     // lock: renews half of the lease
@@ -81,6 +89,12 @@ mtype call = Idle;
 byte callee, mustSee;
 byte sentTicks, waitedTicks, askedTicks; // since it was sent, while it was parked, and since ReadIndex has it
 bool isAsked, isConfirmed;               // a round was sent since ReadIndex has it, and a follower has answered that round
+
+// FollowerReads. The follower is any replica that learns the log. `inFlight` is a Position, and `isLater` says that its question came after the read.
+mtype = { NoRead, Waiting, Positioned }
+mtype reading = NoRead;
+byte readMustSee, position, applied, inFlight;
+bool isLater;
 hidden byte r;
 
 inline endCall() {
@@ -230,6 +244,28 @@ inline answerRead() {
     endCall()
 }
 
+// ClientCalls.tellPosition, and FollowerReads.add, answered and next
+inline tellPosition() {
+    printf("r%d tells its position\n", self);
+    inFlight = number;
+    endCall()
+}
+inline readArrives() {
+    printf("the follower gets a read\n");
+    reading = Waiting; readMustSee = epoch; isLater = false
+}
+inline positionArrives() {
+    printf("the follower gets the position %d\n", inFlight);
+    IF(reading == Waiting && (isLater || !RULE(AskAfterRead)), reading = Positioned; position = inFlight);
+    inFlight = 0
+}
+inline readHere() {
+    printf("the follower answers the read\n");
+    REACH(applied < epoch, FollowerReadsBehindTheLog);
+    assert(applied >= readMustSee);
+    reading = NoRead; readMustSee = 0; position = 0
+}
+
 // KeepAlives.arrived parks a keep-alive, or answers it at once. Both use the time at which ReadIndex got it.
 inline renew(ms) {
     me.sessionRest = max(me.sessionRest, ms - askedTicks * FAST)
@@ -293,13 +329,20 @@ active [PROCESSES] proctype step() {
     :: STEP(LOCK && iAm(Serving) && me.sessionRest == 0 && !me.isEnding, takeExpired())
     :: STEP(self == from && sent.expires && !isExpired && (epoch == number || !RULE(ExpireInEpoch)), expire())
 
-    :: STEP(PER_CELL && call == Idle, printf("the client sends a call\n"); call = Sending; mustSee = (LOCK -> 0 : epoch))
+    :: STEP(PER_CELL && !FOLLOW && call == Idle, printf("the client sends a call\n"); call = Sending; mustSee = (LOCK -> 0 : epoch))
     :: STEP(call == Sending && (iAm(Serving) || iAm(Elected) && !RULE(EpochFirst)), admit())
-    :: STEP(!LOCK && hasCall(Arrived) && isCurrent(ReadWhenCurrent), answerRead())
+    :: STEP(!LOCK && !FOLLOW && hasCall(Arrived) && isCurrent(ReadWhenCurrent), answerRead())
     :: STEP(LOCK && hasCall(Arrived) && isCurrent(RenewWhenCurrent), keptAlive())
     :: STEP(LOCK && hasCall(Arrived) && isCurrent(RenewWhenCurrent), park())
     :: STEP(hasCall(Parked), printf("r%d releases the keep-alive\n", self); call = Released)
     :: STEP(hasCall(Released) && isCurrent(ReplyWhenCurrent), keptAlive())
+
+    :: STEP(PER_CELL && FOLLOW && reading == NoRead, readArrives())
+    :: STEP(PER_CELL && FOLLOW && call == Idle && !inFlight, printf("the follower asks\n"); call = Sending; isLater = true)
+    :: STEP(FOLLOW && hasCall(Arrived) && isCurrent(TellWhenCurrent), tellPosition())
+    :: STEP(PER_CELL && inFlight, positionArrives())
+    :: STEP(PER_CELL && FOLLOW && applied < epoch, printf("the follower applies the log\n"); applied = epoch)
+    :: STEP(PER_CELL && reading == Positioned && (applied >= position || !RULE(ApplyFirst)), readHere())
 
     :: STEP(PER_CELL, tick(0))
     :: STEP(PER_REPLICA && leads(me), tick(self))

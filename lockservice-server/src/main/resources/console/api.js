@@ -11,7 +11,7 @@ const CHANGE_MS = 10_000;
 const PAUSES_MS = [250, 1_000, 2_000, 4_000];
 
 /** Refusals after which the same request may succeed, or may have succeeded. */
-const PASSING = ['no-leader', 'overloaded', 'internal'];
+const PASSING = ['no-leader', 'timed-out', 'overloaded', 'internal'];
 
 /** These refusals come before the cell looks whether an earlier attempt has succeeded. */
 const UNAWARE = ['unauthenticated', 'rate-limited', 'quota-exceeded', 'storage-full'];

@@ -228,7 +228,12 @@ public enum ProblemCode {
             421,
             Decided.BEFORE_REPLICATION,
             "The request is for another cell",
-            "Nothing was done. Check the address. A cell that was restored or created again has a new id.");
+            "Nothing was done. Check the address. A cell that was restored or created again has a new id."),
+    TIMED_OUT(
+            503,
+            Decided.UNDECIDED,
+            "The request has timed out",
+            "The cell has a leader. Try again, or allow more time. A write may have been done: retry it with the same Idempotency-Key to find out.");
 
     /** The stage at which a call failed, which determines whether a retry can have a different outcome. */
     private enum Decided {
@@ -285,6 +290,11 @@ public enum ProblemCode {
     /** Whether a call that failed with this problem may nevertheless have been executed, or may still be. */
     public boolean mayHaveRun() {
         return whereDecided == Decided.UNDECIDED;
+    }
+
+    /** Whether a replica has given the call up without an answer from the leader. */
+    public boolean isUnanswered() {
+        return this == NO_LEADER || this == TIMED_OUT;
     }
 
     /** A short title, the same for every problem of this code. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the open calls of this replica's clients. Each call is sent to the current leader, repeatedly, until it is
  * answered or times out. The {@link RequestId} makes retries harmless. So a client sees a change of leader as a pause, not
- * as an error.
+ * as an error. Most reads stay here, see {@link FollowerReads}.
  */
 public final class Gateway {
     private static final long FIRST_RETRY_DELAY_NANOS = 300_000_000;
@@ -73,6 +73,9 @@ public final class Gateway {
         long dueAtNanos;
         long retryDelayNanos = FIRST_RETRY_DELAY_NANOS;
         boolean everSent;
+
+        /** Whether this is a read that a follower answers itself. Once it has gone to the leader, it stays there. */
+        boolean staysHere;
 
         /**
          * How many more times the next retry may be postponed while the link from the leader is busy. It is 0 for a new or renumbered call,
@@ -130,6 +133,8 @@ public final class Gateway {
     private final OpenCallLimiter admission;
     private final LargeWrites<OpenCall> largeWrites;
     private final GatewayHost host;
+    private final OwnState own;
+    private final FollowerReads<OpenCall> followerReads = new FollowerReads<>();
     private final CallLengths callLengths = new CallLengths();
     /** The open calls by call id, in the order of their arrival. */
     private final Map<Long, OpenCall> openCalls = new LinkedHashMap<>();
@@ -155,13 +160,14 @@ public final class Gateway {
      * @param maxCalls the maximum number of open calls; further calls are refused
      * @param windowBytes how many bytes of large writes may be in flight
      */
-    public Gateway(int self, long incarnation, int maxCalls, long windowBytes, GatewayHost host) {
+    public Gateway(int self, long incarnation, int maxCalls, long windowBytes, GatewayHost host, OwnState own) {
         this.self = self;
         this.initialIncarnation = incarnation;
         this.incarnation = incarnation;
         this.admission = new OpenCallLimiter(maxCalls);
         this.largeWrites = new LargeWrites<>(windowBytes);
         this.host = host;
+        this.own = own;
     }
 
     /** Limits the total size of open calls to {@code bytes}. */
@@ -190,6 +196,22 @@ public final class Gateway {
      */
     public void acceptCall(
             long callId, ClientCall clientCall, long orderingKey, long timeoutMs, long sinceNanos, long nowNanos) {
+        accept(callId, clientCall, false, orderingKey, timeoutMs, sinceNanos, nowNanos);
+    }
+
+    /** Accepts a linearizable read that a follower can answer from its own state. */
+    public void acceptRead(long callId, ClientCall read, long orderingKey, long timeoutMs, long nowNanos) {
+        accept(callId, read, true, orderingKey, timeoutMs, nowNanos, nowNanos);
+    }
+
+    private void accept(
+            long callId,
+            ClientCall clientCall,
+            boolean staysHere,
+            long orderingKey,
+            long timeoutMs,
+            long sinceNanos,
+            long nowNanos) {
         Request request = clientCall.request();
         long bytes = callLengths.of(clientCall);
         Footprint footprint = Footprint.of(request);
@@ -215,6 +237,7 @@ public final class Gateway {
             return;
         }
         checkForNewLeader();
+        call.staysHere = staysHere;
         openCalls.put(call.callId, call);
         call.largeWrite = largeWrites.add(place.count().tenant(), orderingKey, request, bytes, call);
         if (call.largeWrite != null) {
@@ -282,6 +305,16 @@ public final class Gateway {
             schedule(call, call.deadlineNanos);
             return;
         }
+        if (call.staysHere) {
+            if (leader != self
+                    && own.follows(leader)
+                    && followerReads.add(call, own.appliedSlot(), host.isLineBusy(leader))) {
+                scheduleRetry(call, FIRST_RETRY_DELAY_NANOS, nowNanos);
+                return;
+            }
+            call.staysHere = false;
+            followerReads.remove(call);
+        }
         call.sentToLeaderId = leader;
         call.sentToTermSequence = leaderTermSequence;
         boolean wasSent = call.everSent;
@@ -310,6 +343,51 @@ public final class Gateway {
             closeCall(call.callId);
             host.respond(call.callId, new Reply.Failed(notSent));
         }
+    }
+
+    /** A leader has answered a question of {@link OwnState#askPosition}. */
+    public void onPosition(long askedBy, long question, long slot) {
+        if (askedBy == initialIncarnation) {
+            followerReads.answered(question, slot);
+        }
+    }
+
+    private void startReads(long nowNanos) {
+        long slot = own.appliedSlot();
+        for (OpenCall next = followerReads.next(slot); next != null; next = followerReads.next(slot)) {
+            OpenCall read = next;
+            schedule(read, read.deadlineNanos);
+            own.whenRoom(read.call, () -> readHere(read, nowNanos));
+        }
+    }
+
+    private void readHere(OpenCall read, long sinceNanos) {
+        if (!read.staysHere || !openCalls.containsKey(read.callId)) {
+            return;
+        }
+        Reply reply = own.read(read.call);
+        if (reply == null) {
+            read.staysHere = false;
+            schedule(read, sinceNanos);
+        } else {
+            closeCall(read.callId);
+            host.respond(read.callId, reply);
+        }
+    }
+
+    private void askPosition(long nowNanos) {
+        if (nanosUntilQuestion(nowNanos) <= 0) {
+            long question = followerReads.ask(nowNanos);
+            // Otherwise the reads go on with their next retry.
+            if (knownLeaderId != 0 && knownLeaderId != self && own.follows(knownLeaderId)) {
+                own.askPosition(knownLeaderId, initialIncarnation, question);
+            }
+        }
+    }
+
+    /** The time until {@link #processDueCalls} asks the leader for its position; {@link Long#MAX_VALUE} if no read waits for that. */
+    public long nanosUntilQuestion(long nowNanos) {
+        return followerReads.nanosUntilQuestion(nowNanos);
     }
 
     private void scheduleRetry(OpenCall call, long retryDelayNanos, long nowNanos) {
@@ -435,6 +513,7 @@ public final class Gateway {
             openWritesByNumber.remove(closed.number);
             callsByNumber.remove(closed.number);
             callsByDueTime.remove(closed);
+            followerReads.remove(closed);
             closed.limiterPermit.giveBack();
             closed.removeFromLargeWrites();
         }
@@ -485,6 +564,7 @@ public final class Gateway {
 
     /** Sends calls to a new leader, retries unanswered calls and ends those that have timed out. */
     public void processDueCalls(long nowNanos) {
+        startReads(nowNanos);
         checkForNewLeader();
         if (mustResendAll && knownLeaderId != 0) {
             mustResendAll = false;
@@ -506,6 +586,7 @@ public final class Gateway {
             }
         }
         startLargeWrites(nowNanos);
+        askPosition(nowNanos);
     }
 
     /**
@@ -560,8 +641,12 @@ public final class Gateway {
         } else if (call.everSent && call.call.request() instanceof Request.Administer) {
             advice = "; the cell may have been changed, look at /v1/cell before you try again";
         }
-        String why =
-                call.delayReason == null ? "no leader answered in time" : "the leader waited for " + call.delayReason;
-        return new Problem(ProblemCode.NO_LEADER, why + advice);
+        if (!host.hasLeader()) {
+            return new Problem(ProblemCode.NO_LEADER, "no leader answered in time" + advice);
+        }
+        String why = call.delayReason == null
+                ? "the cell has a leader, but the answer did not come in time"
+                : "the leader waited for " + call.delayReason;
+        return new Problem(ProblemCode.TIMED_OUT, why + advice);
     }
 }

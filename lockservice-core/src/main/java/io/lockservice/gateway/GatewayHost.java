@@ -11,6 +11,9 @@ public interface GatewayHost {
     /** The replica that is believed to lead, or 0 if there is none. */
     int leader();
 
+    /** Whether this replica knows a leader. If it leads itself, a majority must answer it. */
+    boolean hasLeader();
+
     /** Identifies the leader's current term. Increases with each term. */
     long leaderSequence();
 

@@ -37,11 +37,14 @@ import io.lockservice.leader.step.DutyHost;
 import io.lockservice.leader.step.Proposals;
 import io.lockservice.leader.step.ReadIndex;
 import io.lockservice.leader.step.StepBudget;
+import io.lockservice.request.RequestKind;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +68,7 @@ public final class LeaderTerm {
     private final PendingCalls pending;
     private final EarlyCalls early;
     private final ReadIndex readIndex;
+    private final PendingCalls.Stage<PendingCall> longReads;
     private final Acknowledgements acknowledgements;
     private final CacheGate gate;
     private final KeepAlives keepAlives;
@@ -80,6 +84,9 @@ public final class LeaderTerm {
 
     /** In the order in which they get their part of the budget. */
     private final List<Duty> duties;
+
+    /** The last question of each follower that came before this leader served. */
+    private final Map<Integer, Runnable> earlyQuestions = new TreeMap<>();
 
     private boolean leading;
     private boolean serving;
@@ -103,6 +110,7 @@ public final class LeaderTerm {
         pending = new PendingCalls(self, host, budget);
         early = new EarlyCalls(pending, budget, this::admit);
         readIndex = new ReadIndex(host, budget);
+        longReads = pending.stage(PendingCalls.Phase.HELD);
         acknowledgements = new Acknowledgements(proposals, state);
         gate = new CacheGate(state, host, leases, acknowledgements, pending, budget);
         acknowledgements.tell(gate::heard);
@@ -172,6 +180,15 @@ public final class LeaderTerm {
         }
     }
 
+    /** Runs {@code answer} once this replica is known to have applied every write that was acknowledged until now. */
+    public void whenPositionIsKnown(int follower, Runnable answer) {
+        if (serving) {
+            readIndex.whenCurrent(host.nowNanos(), answer);
+        } else if (host.isElected()) {
+            earlyQuestions.put(follower, answer);
+        }
+    }
+
     /** The client no longer waits for the answer. A call that is not in the log yet is not executed, and a wait for a lock ends. */
     public void gone(int replicaId, long incarnation, long callId) {
         CallKey key = new CallKey(replicaId, incarnation, callId);
@@ -190,7 +207,7 @@ public final class LeaderTerm {
         } else if (call.call().request() instanceof Request.Administer request) {
             readIndex.whenCurrent(nowNanos, () -> administer(call, request));
         } else {
-            readIndex.whenCurrent(nowNanos, () -> answerRead(call));
+            readIndex.whenCurrent(nowNanos, () -> readInTurn(call));
         }
     }
 
@@ -209,6 +226,20 @@ public final class LeaderTerm {
             refusals.put(CallKey.of(requestId), failed.problem());
         }
         host.answer(requestId, reply);
+    }
+
+    /** A retry may be here already, if both have waited until this replica was known to lead. */
+    private void readInTurn(PendingCall read) {
+        if (RequestKind.of(read.call().request()).group() == RequestKind.Group.SHORT_READ) {
+            answerRead(read);
+        } else if (!pending.contains(read.key())) {
+            longReads.add(read, read);
+            host.whenRoomToRead(read.call(), () -> {
+                if (serving && longReads.remove(read.key()) != null) {
+                    answerRead(read);
+                }
+            });
+        }
     }
 
     private void answerRead(PendingCall read) {
@@ -279,6 +310,7 @@ public final class LeaderTerm {
         } else {
             serving = true;
             duties.forEach(duty -> duty.start(nowNanos));
+            earlyQuestions.forEach(this::whenPositionIsKnown);
             early.goOn(nowNanos);
         }
     }

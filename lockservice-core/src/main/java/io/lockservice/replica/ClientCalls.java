@@ -16,11 +16,13 @@ import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.gateway.Gateway;
 import io.lockservice.gateway.GatewayHost;
+import io.lockservice.gateway.OwnState;
 import io.lockservice.leader.LeaderTerm;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Lines;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,8 @@ final class ClientCalls implements GatewayHost {
     private final Lines lines;
     private final Outbox outbox;
     private final Reads reads;
+    private final OwnState own;
+    private final BooleanSupplier hasLeader;
     private final Gateway gateway;
     private CallObserver observer = CallObserver.NONE;
     private long stalledNanos;
@@ -53,7 +57,9 @@ final class ClientCalls implements GatewayHost {
             Versions versions,
             Lines lines,
             Outbox outbox,
-            Reads reads) {
+            Reads reads,
+            OwnState own,
+            BooleanSupplier hasLeader) {
         this.self = settings.replicaId();
         this.state = state;
         this.elapsed = elapsed;
@@ -63,12 +69,15 @@ final class ClientCalls implements GatewayHost {
         this.lines = lines;
         this.outbox = outbox;
         this.reads = reads;
+        this.own = own;
+        this.hasLeader = hasLeader;
         this.gateway = new Gateway(
                 self,
                 settings.incarnation(),
                 settings.values().getInt(CALLS_MAX_OPEN),
                 settings.values().get(CALLS_WINDOW_BYTES),
-                this);
+                this,
+                own);
     }
 
     /** The open calls of this replica's clients. */
@@ -97,15 +106,16 @@ final class ClientCalls implements GatewayHost {
             respond(called.callId(), UsagePages.answer(usage, state, gateway.admission()));
             return;
         }
-        boolean stale = called.maxStaleMs() != Input.Called.LINEARIZABLE
-                && called.call().request() instanceof Request.Read;
-        if (!stale) {
-            long sinceNanos = hasEffect(called.call()) ? nowNanos - stalledNanos : nowNanos;
-            gateway.acceptCall(
-                    called.callId(), called.call(), called.orderingKey(), called.timeoutMs(), sinceNanos, nowNanos);
-            return;
+        ClientCall call = called.call();
+        if (called.maxStaleMs() >= 0 && call.request() instanceof Request.Read) {
+            reads.whenRoom(call, () -> readHere(called));
+        } else if (called.maxStaleMs() == Input.Called.LINEARIZABLE_HERE
+                || (called.maxStaleMs() != Input.Called.AT_LEADER && FollowerState.canAnswer(call))) {
+            gateway.acceptRead(called.callId(), call, called.orderingKey(), called.timeoutMs(), nowNanos);
+        } else {
+            long sinceNanos = hasEffect(call) ? nowNanos - stalledNanos : nowNanos;
+            gateway.acceptCall(called.callId(), call, called.orderingKey(), called.timeoutMs(), sinceNanos, nowNanos);
         }
-        reads.whenRoom(() -> readHere(called));
     }
 
     private void readHere(Input.Called called) {
@@ -136,6 +146,10 @@ final class ClientCalls implements GatewayHost {
     void received(int from, Message.OfCalls message) {
         if (message instanceof Message.Forward forward) {
             forwarded(from, forward);
+        } else if (message instanceof Message.AskPosition ask) {
+            term.get().whenPositionIsKnown(from, () -> tellPosition(from, ask));
+        } else if (message instanceof Message.Position position) {
+            gateway.onPosition(position.incarnation(), position.question(), position.slot());
         } else if (message instanceof Message.CallGone gone) {
             term.get().gone(from, gone.incarnation(), gone.callId());
         } else if (message instanceof Message.ForwardOutdated outdated) {
@@ -161,6 +175,12 @@ final class ClientCalls implements GatewayHost {
         } else {
             throw new InvariantViolation(Check.noCaseFor(message));
         }
+    }
+
+    private void tellPosition(int to, Message.AskPosition ask) {
+        // The follower applies a slot only when it has heard that the slot is chosen.
+        leadership.announceAtOnce();
+        send(to, new Message.Position(ask.incarnation(), ask.question(), own.appliedSlot()));
     }
 
     /** Handles a call that another replica forwarded. */
@@ -243,8 +263,8 @@ final class ClientCalls implements GatewayHost {
     boolean renumber(RequestId requestId) {
         if (requestId.replicaId() == self) {
             gateway.raiseIncarnationAbove(state.incarnationOf(self));
-            Gateway.Leadership own = new Gateway.Leadership(self, leaderSequence());
-            gateway.renumber(requestId.incarnation(), requestId.callId(), own, nowNanos);
+            Gateway.Leadership ownTerm = new Gateway.Leadership(self, leaderSequence());
+            gateway.renumber(requestId.incarnation(), requestId.callId(), ownTerm, nowNanos);
             return true;
         }
         boolean isKnown = versions.knows(requestId.replicaId(), Feature.RENUMBERING);
@@ -260,6 +280,11 @@ final class ClientCalls implements GatewayHost {
     @Override
     public int leader() {
         return leadership.leader();
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return hasLeader.getAsBoolean();
     }
 
     @Override

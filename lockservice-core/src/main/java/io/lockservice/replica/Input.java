@@ -60,7 +60,7 @@ public sealed interface Input {
      * @param callId unique and increasing, per replica object
      * @param timeoutMs how long the client waits for an answer in milliseconds, in addition to the {@code waitMs} of
      *     the call
-     * @param maxStaleMs {@link #LINEARIZABLE}, or the maximum age of this replica's state in milliseconds at which it
+     * @param maxStaleMs a constant such as {@link #LINEARIZABLE}, or the maximum age of this replica's state in milliseconds at which it
      *     may answer a read itself ({@link Long#MAX_VALUE}: any age)
      * @param orderingKey stands for a connection whose writes go to the leader in the order of their arrival; else {@link #NO_ORDERING_KEY}
      */
@@ -70,6 +70,12 @@ public sealed interface Input {
 
         /** The answer must reflect every write that was acknowledged before the call arrived. */
         public static final long LINEARIZABLE = -1;
+
+        /** The same for a read whose caller needs nothing that only the leader knows, so that a follower may answer it. */
+        public static final long LINEARIZABLE_HERE = -2;
+
+        /** The same for a read that the leader must answer. */
+        public static final long AT_LEADER = -3;
 
         /** A call that has no order with others. */
         public Called(long callId, ClientCall call, long timeoutMs, long maxStaleMs) {

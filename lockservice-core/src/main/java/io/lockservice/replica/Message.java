@@ -76,7 +76,7 @@ public sealed interface Message {
 
     /** About client calls. */
     sealed interface OfCalls extends Message
-            permits Forward, CallGone, ForwardOutdated, ForwardAnswer, Renumber, Delayed {}
+            permits Forward, CallGone, ForwardOutdated, ForwardAnswer, Renumber, Delayed, AskPosition, Position {}
 
     /** About the health checks of instances, which the server around the replica runs. */
     sealed interface OfChecks extends Message permits CheckAgain, CheckedAgain {}
@@ -226,6 +226,21 @@ public sealed interface Message {
      * @param answer the answer
      */
     record ForwardAnswer(long incarnation, long callId, long sequence, Answer answer) implements OfCalls {}
+
+    /**
+     * Asks the leader how far the sender must apply the log before it answers the reads that it has got so far.
+     *
+     * @param incarnation of the sender's process
+     * @param question grows with each question of that process
+     */
+    record AskPosition(long incarnation, long question) implements OfCalls {}
+
+    /**
+     * Reply to {@link AskPosition}, from a replica that has led at some time since the question arrived.
+     *
+     * @param slot the last one that it has applied
+     */
+    record Position(long incarnation, long question, long slot) implements OfCalls {}
 
     /**
      * Tells the leader the digest of the sender's state after a slot.

@@ -54,6 +54,8 @@ public final class MessageCodec {
     private static final int REPORT = 21;
     private static final int BACKLOG = 22;
     private static final int PIECE = 23;
+    private static final int ASK_POSITION = 24;
+    private static final int POSITION = 25;
 
     private MessageCodec() {}
 
@@ -76,6 +78,8 @@ public final class MessageCodec {
             return Feature.PEER_REPORTS;
         } else if (message instanceof Message.Backlog || message instanceof Message.Piece) {
             return Feature.PIECES;
+        } else if (message instanceof Message.AskPosition || message instanceof Message.Position) {
+            return Feature.FOLLOWER_READS;
         } else if (message instanceof Message.HeapSize) {
             return Feature.TOLD_HEAPS;
         } else if (message instanceof Message.Delayed) {
@@ -116,6 +120,11 @@ public final class MessageCodec {
         } else if (message instanceof Message.ForwardOutdated outdated) {
             out.tag(FORWARD_OUTDATED).number(outdated.incarnation());
             out.number(outdated.callId()).number(outdated.sequence());
+        } else if (message instanceof Message.AskPosition ask) {
+            out.tag(ASK_POSITION).number(ask.incarnation()).number(ask.question());
+        } else if (message instanceof Message.Position position) {
+            out.tag(POSITION).number(position.incarnation());
+            out.number(position.question()).number(position.slot());
         } else if (message instanceof Message.CallGone gone) {
             out.tag(KEEP_ALIVE_GONE).number(gone.incarnation()).number(gone.callId());
         } else if (message instanceof Message.Report said) {
@@ -201,6 +210,8 @@ public final class MessageCodec {
             }
             case KEEP_ALIVE_GONE -> new Message.CallGone(in.number(), in.number());
             case FORWARD_OUTDATED -> new Message.ForwardOutdated(in.number(), in.number(), in.number());
+            case ASK_POSITION -> new Message.AskPosition(in.number(), in.number());
+            case POSITION -> new Message.Position(in.number(), in.number(), in.number());
             case DELAYED -> new Message.Delayed(in.number(), in.number(), in.text());
             case CHECK_AGAIN -> new Message.CheckAgain(in.number(), new Name(in.text()));
             case CHECKED_AGAIN ->

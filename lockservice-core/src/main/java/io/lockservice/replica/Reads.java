@@ -1,13 +1,13 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
-import io.lockservice.request.RequestKind;
-import java.util.ArrayDeque;
+import io.lockservice.check.Check;
+import io.lockservice.share.FairQueue;
+import io.lockservice.share.Tenant;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
@@ -16,27 +16,22 @@ import java.util.function.IntSupplier;
  * ask for long lists at the same moment.
  */
 final class Reads {
-    private static final Reply TOO_MANY = new Reply.Failed(new Problem(
-            ProblemCode.OVERLOADED, "too many long lists are asked for at once; nothing was done, try again"));
-
     /** A search that finds nothing takes about as long as a list of this size. */
     private static final int SEARCH_BYTES = ReplySize.PAGE_BYTES / 4;
 
     /** All streams of events may read after the same write, and each reply is a write to a socket. */
     private static final int MOST_IN_A_STEP = 1_000;
 
-    /** Reads that can wait do so once a step has this much, and the others are refused at the larger size, however large the heap is. */
-    private static final long WAIT_FROM_BYTES = 4L * ReplySize.PAGE_BYTES;
-
-    private static final long REFUSE_FROM_BYTES = 16L * ReplySize.PAGE_BYTES;
+    /** Reads wait once a step has this much, however large the heap is. */
+    private static final long MOST_BYTES = 4L * ReplySize.PAGE_BYTES;
 
     /** To pass over a revision or a session takes about as long as this much of a list. */
     private static final int PASSED_BYTES = 10;
 
     private final Function<ClientCall, Reply> read;
     private final IntSupplier sessions;
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private long mostBytes = REFUSE_FROM_BYTES;
+    private final FairQueue<Runnable> waiting = new FairQueue<>();
+    private long mostBytes = MOST_BYTES;
     private long bytes;
     private int count;
 
@@ -48,7 +43,7 @@ final class Reads {
 
     /** Sets the size of the lists in the replies of one step, see {@link ReplySize}. One reply is always possible. */
     void limit(long stepBytes) {
-        mostBytes = Math.max(ReplySize.PAGE_BYTES, Math.min(REFUSE_FROM_BYTES, stepBytes));
+        mostBytes = Math.max(ReplySize.PAGE_BYTES, Math.min(MOST_BYTES, stepBytes));
     }
 
     /** Starts a step with the reads that had no room in earlier ones. */
@@ -56,12 +51,12 @@ final class Reads {
         bytes = 0;
         count = 0;
         while (!waiting.isEmpty() && takesRoom()) {
-            waiting.remove().run();
+            Check.present(waiting.next(), "a read waits").run();
         }
     }
 
     private boolean takesRoom() {
-        return bytes < Math.min(mostBytes, WAIT_FROM_BYTES) && count++ < MOST_IN_A_STEP;
+        return bytes < mostBytes && count++ < MOST_IN_A_STEP;
     }
 
     /** Whether reads wait for the next step. */
@@ -69,20 +64,17 @@ final class Reads {
         return !waiting.isEmpty();
     }
 
-    /** Runs an action that reads in this step if there is room, else in a later one. Streams of events cannot take a refusal. */
-    void whenRoom(Runnable reading) {
+    /** Runs an action that reads in this step if there is room, else in a later one. Tenants take turns. */
+    void whenRoom(ClientCall call, Runnable reading) {
         if (waiting.isEmpty() && takesRoom()) {
             reading.run();
         } else {
-            waiting.add(reading);
+            waiting.add(Tenant.of(call), 1, reading);
         }
     }
 
-    /** Answers a read, or refuses it if its reply can be long and this step has no room. */
+    /** Answers a read, and counts its reply. */
     Reply now(ClientCall call) {
-        if (bytes >= mostBytes && RequestKind.of(call.request()).group() != RequestKind.Group.SHORT_READ) {
-            return TOO_MANY;
-        }
         Reply reply = read.apply(call);
         bytes += Math.max(ReplySize.of(reply), unseenBytes(call.request(), reply));
         return reply;

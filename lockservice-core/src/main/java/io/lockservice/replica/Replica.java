@@ -181,7 +181,9 @@ public final class Replica {
         digests = new DigestDuties(settings, state, paxos, outbox, () -> term.isServing());
         elapsed = new ElapsedTimes(
                 session -> term.leaseRemainingMs(session), token -> term.delayRemainingMs(token), nowNanos);
-        calls = new ClientCalls(settings, state, elapsed, leadership, () -> term, versions, links, outbox, reads);
+        FollowerState own = new FollowerState(state, paxos, versions, reads, outbox);
+        calls = new ClientCalls(
+                settings, state, elapsed, leadership, () -> term, versions, links, outbox, reads, own, this::hasLeader);
         gateway = calls.gateway();
 
         outbox.at(nowNanos);
@@ -283,16 +285,17 @@ public final class Replica {
         if (reads.areWaiting() || term.hasLeftWork() || paxos.hasLeftWork()) {
             return nowNanos;
         }
-        // Commands gather for less than a tick.
-        long nanosUntilBatchDue = leadership.nanosUntilBatchDue(nowNanos);
-        boolean isSooner = nanosUntilBatchDue > 0 && nanosUntilBatchDue < deadlineChecks.dueNanos() - nowNanos;
-        return isSooner ? nowNanos + nanosUntilBatchDue : deadlineChecks.dueNanos();
+        // Commands and reads gather for less than a tick.
+        long untilBatch = leadership.nanosUntilBatchDue(nowNanos);
+        long gathering = Math.min(untilBatch > 0 ? untilBatch : Long.MAX_VALUE, gateway.nanosUntilQuestion(nowNanos));
+        return nowNanos + Math.min(gathering, deadlineChecks.dueNanos() - nowNanos);
     }
 
-    /** Heartbeats, their answers and reports arrive all the time, and what they change is handled at once. */
+    /** Heartbeats, their answers, reports and questions arrive all the time, and what they change is handled at once. */
     private static boolean isRoutine(Input input) {
         Message message = input instanceof Input.Received received ? received.message() : null;
         return message instanceof Message.Report
+                || message instanceof Message.AskPosition
                 || (message instanceof Message.Consensus consensus
                         && (consensus.message() instanceof PaxosMessage.Heartbeat
                                 || consensus.message() instanceof PaxosMessage.HeartbeatAnswer));
@@ -329,6 +332,10 @@ public final class Replica {
         boolean canWrite = diskSpace.own() != DiskSpace.NONE
                 && outbox.unsyncedNanos() < settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
         links.tick(configuration(), new PeerReport.Condition(canWrite, isStopping, isServing()));
+    }
+
+    private boolean hasLeader() {
+        return leadership.leader() == settings.replicaId() ? isServing() : leadership.leader() != 0;
     }
 
     /** A leader that is cut off keeps its role for two leases, which may be long. */
@@ -540,7 +547,7 @@ public final class Replica {
      */
     private String obstacle() {
         int leader = leadership.leader();
-        if (leader == 0 || (leader == settings.replicaId() && !isServing())) {
+        if (!hasLeader()) {
             String unfounded = bootstrap.obstacle();
             String leaderless = leader == 0
                     ? "no leader is known; the cell has none, or this replica is cut off from it"
@@ -792,6 +799,11 @@ public final class Replica {
         @Override
         public void reportSlowReader(Name name, String reader) {
             outbox.add(new Effect.SlowReader(name, reader));
+        }
+
+        @Override
+        public void whenRoomToRead(ClientCall call, Runnable reading) {
+            reads.whenRoom(call, reading);
         }
 
         @Override

@@ -132,7 +132,10 @@ public enum Feature {
     PIECES(9),
 
     /** Replicas tell each other whom they hear, whether they can write, and their priority. The state of the cell shows that. */
-    PEER_REPORTS(9);
+    PEER_REPORTS(9),
+
+    /** A follower asks the leader for its position, and then answers reads from its own state. */
+    FOLLOWER_READS(10);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

@@ -7,7 +7,6 @@ import io.lockservice.api.codec.Coverage;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.snapshot.StateRecords;
 import io.lockservice.wire.Feature;
-import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,7 +120,13 @@ final class RecordedLogTest {
 
     private static List<RecordedLog.Step> steps() throws IOException {
         List<RecordedLog.Step> steps = new ArrayList<>();
-        RecordedLog.of(Version.CURRENT).forEach(log -> steps.addAll(log.steps()));
+        // A version that adds only messages writes the log of the one before.
+        int newest = Stream.of(Feature.values())
+                .filter(Feature::waitsForFinish)
+                .mapToInt(Feature::version)
+                .max()
+                .orElseThrow();
+        RecordedLog.of(newest).forEach(log -> steps.addAll(log.steps()));
         return steps;
     }
 

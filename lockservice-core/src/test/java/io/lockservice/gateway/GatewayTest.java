@@ -41,7 +41,7 @@ class GatewayTest {
     private static final Reply DONE = new Reply.Done();
 
     private final Host host = new Host();
-    private final Gateway gateway = new Gateway(SELF, INCARNATION, 3, WINDOW_BYTES, host);
+    private final Gateway gateway = new Gateway(SELF, INCARNATION, 3, WINDOW_BYTES, host, host);
 
     @Test
     void aCallIsSentToTheLeaderAndRetriedWithTheSameRequestId() {
@@ -80,7 +80,7 @@ class GatewayTest {
     @Test
     void aNewLeaderGetsWritesAtOnceAndManyKeepAlivesInSeveralSteps() {
         int sessions = 2 * Gateway.MAX_DUE_CALLS_PER_STEP;
-        Gateway large = new Gateway(SELF, INCARNATION, sessions, WINDOW_BYTES, host);
+        Gateway large = new Gateway(SELF, INCARNATION, sessions, WINDOW_BYTES, host, host);
         for (int id = 1; id <= sessions; id++) {
             large.acceptCall(id, ClientCall.of(new Request.KeepAlive("s" + id, 0, 0)), 5_000, 0, 0);
         }
@@ -258,7 +258,7 @@ class GatewayTest {
         assertEquals(List.of(), host.brought());
         gateway.acceptCall(2, ClientCall.of(WRITE), 1_000, 0, 999 * MS);
         gateway.processDueCalls(1_000 * MS);
-        assertEquals(ProblemCode.NO_LEADER, host.problem(2), "its time is not longer for that");
+        assertEquals(ProblemCode.TIMED_OUT, host.problem(2), "its time is not longer for that");
     }
 
     @Test
@@ -349,7 +349,7 @@ class GatewayTest {
         host.leader = 2;
         call(1, WRITE, 1_000, 0);
         look(0, 1_000);
-        assertEquals(ProblemCode.NO_LEADER, host.problem(1));
+        assertEquals(ProblemCode.TIMED_OUT, host.problem(1));
         int brought = host.brought().size();
         look(1_001, 5_000);
         assertEquals(brought, host.brought().size());
@@ -381,7 +381,7 @@ class GatewayTest {
         assertTrue(host.responses.isEmpty());
         assertEquals(List.of(10_000L, 9_700L), host.waitLeftMs.subList(0, 2));
         look(10_901, 11_000);
-        assertEquals(ProblemCode.NO_LEADER, host.problem(1));
+        assertEquals(ProblemCode.TIMED_OUT, host.problem(1));
     }
 
     @Test
@@ -476,7 +476,7 @@ class GatewayTest {
     @Test
     void onePrincipalLeavesRoomForOthersAndCanStillGiveBack() {
         host.leader = 2;
-        Gateway shared = new Gateway(SELF, INCARNATION, 90, WINDOW_BYTES, host);
+        Gateway shared = new Gateway(SELF, INCARNATION, 90, WINDOW_BYTES, host, host);
         for (int id = 1; id <= 100; id++) {
             shared.acceptCall(id, by("b", READ), 5_000, 0, 0);
         }
@@ -489,7 +489,7 @@ class GatewayTest {
     @Test
     void operatorsGetInWhenOthersHaveTakenAllCalls() {
         host.leader = 2;
-        Gateway shared = new Gateway(SELF, INCARNATION, 16, WINDOW_BYTES, host);
+        Gateway shared = new Gateway(SELF, INCARNATION, 16, WINDOW_BYTES, host, host);
         for (int id = 1; id <= 17; id++) {
             shared.acceptCall(id, by("team-" + id, READ), 5_000, 0, 0);
         }
@@ -500,7 +500,7 @@ class GatewayTest {
     @Test
     void aKeepAliveThatCannotWaitStillRenewsItsLease() {
         host.leader = 2;
-        Gateway shared = new Gateway(SELF, INCARNATION, 8, WINDOW_BYTES, host);
+        Gateway shared = new Gateway(SELF, INCARNATION, 8, WINDOW_BYTES, host, host);
         for (int id = 1; id <= 9; id++) {
             shared.acceptCall(id, ClientCall.of(new Request.KeepAlive("s" + id, 1_000, 0)), 5_000, 0, 0);
         }
@@ -566,7 +566,7 @@ class GatewayTest {
 
     /** Call 1 of b fills the window for a minute, and its calls 2 to 4 wait for 5 s. */
     private Gateway withFullWindow() {
-        Gateway shared = new Gateway(SELF, INCARNATION, 100, WINDOW_BYTES, host);
+        Gateway shared = new Gateway(SELF, INCARNATION, 100, WINDOW_BYTES, host, host);
         for (int id = 1; id <= 4; id++) {
             shared.acceptCall(id, by("b", large(WINDOW_BYTES)), id == 1 ? 60_000 : 5_000, 0, 0);
         }
@@ -601,7 +601,7 @@ class GatewayTest {
     }
 
     /** Records the forwarded calls, as {@code leader<-call/answeredBelow}, and the answers. */
-    private static final class Host implements GatewayHost {
+    private static final class Host implements GatewayHost, OwnState {
         @Nullable
         Problem tooOld;
 
@@ -627,6 +627,36 @@ class GatewayTest {
             return assertInstanceOf(Reply.Failed.class, responses.get(callId))
                     .problem()
                     .code();
+        }
+
+        @Override
+        public boolean hasLeader() {
+            return leader != 0;
+        }
+
+        @Override
+        public long appliedSlot() {
+            return 0;
+        }
+
+        @Override
+        public boolean follows(int other) {
+            return false;
+        }
+
+        @Override
+        public void askPosition(int to, long incarnation, long question) {
+            throw new AssertionError("this replica does not follow");
+        }
+
+        @Override
+        public void whenRoom(ClientCall read, Runnable reading) {
+            reading.run();
+        }
+
+        @Override
+        public @Nullable Reply read(ClientCall read) {
+            return null;
         }
 
         @Override

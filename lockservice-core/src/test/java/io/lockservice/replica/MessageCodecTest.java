@@ -70,6 +70,8 @@ class MessageCodecTest {
                 new Message.Report(new PeerReport(
                         9, -1, 0, 7, 0, new PeerReport.Condition(true, false, true), 2, Map.of(2, -1, 3, 40))),
                 new Message.Backlog(true),
+                new Message.AskPosition(3, 4),
+                new Message.Position(3, 4, 5),
                 new Message.Piece(true, 77, 10, 4, new byte[] {1, 2, 3}),
                 new Message.HeapFull(),
                 new Message.HeapSize(32 << 20),

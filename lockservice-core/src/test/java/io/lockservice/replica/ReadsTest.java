@@ -1,12 +1,10 @@
 package io.lockservice.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
@@ -31,23 +29,24 @@ final class ReadsTest {
     }
 
     @Test
-    void furtherListsAreRefusedUntilTheNextStepButFilesAreRead() {
-        reads.now(LIST);
-        reads.now(LIST);
-
-        assertEquals(
-                ProblemCode.OVERLOADED,
-                assertInstanceOf(Reply.Failed.class, reads.now(LIST)).problem().code());
-        assertSame(LONG, reads.now(ClientCall.of(new Request.ReadFile(Name.root("test")))));
+    void theListsOfOneTenantDoNotDelayThoseOfAnother() {
+        List<String> served = new ArrayList<>();
+        for (String principal : List.of("a", "a", "a", "a", "a", "a", "b")) {
+            ClientCall call = new ClientCall(LIST.request(), principal, null, null, null);
+            reads.whenRoom(call, () -> {
+                reads.now(call);
+                served.add(principal);
+            });
+        }
         reads.startStep();
-        assertSame(LONG, reads.now(LIST));
+        assertEquals(List.of("a", "a", "a", "b"), served);
     }
 
     @Test
-    void readsThatCanWaitAreSpreadOverSteps() {
+    void readsAreSpreadOverSteps() {
         List<Reply> replies = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            reads.whenRoom(() -> replies.add(reads.now(LIST)));
+            reads.whenRoom(LIST, () -> replies.add(reads.now(LIST)));
         }
         List<Integer> afterSteps = new ArrayList<>(List.of(replies.size()));
         while (reads.areWaiting()) {
@@ -65,7 +64,7 @@ final class ReadsTest {
         ClientCall read = ClientCall.of(new Request.ReadEvents(Name.root("test"), false, EventPosition.after(0), 1));
         List<Reply> replies = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            empty.whenRoom(() -> replies.add(empty.now(read)));
+            empty.whenRoom(read, () -> replies.add(empty.now(read)));
         }
 
         assertEquals(16, replies.size());

@@ -115,7 +115,8 @@ final class SlowLineTest {
     }
 
     @OnEachLine
-    void readsOfItsClients(int mbit, int roundTripMs, int fileBytes) {
+    void forwardedReadsOfItsClients(int mbit, int roundTripMs, int fileBytes) {
+        cluster.host(FAR).forwardReads(true);
         fill(fileBytes);
         cluster.run(1_000);
         narrow(mbit, roundTripMs);

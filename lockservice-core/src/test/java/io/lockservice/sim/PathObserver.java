@@ -113,6 +113,9 @@ final class PathObserver implements Observer {
         }
         for (Effect effect : effects) {
             mark(
+                    effect instanceof Effect.Send told && told.message() instanceof Message.Position,
+                    "position told for a read");
+            mark(
                     effect instanceof Effect.TakeCheckpoint take
                             && asked.contains(take.checkpoint().slot()),
                     "checkpoint written for a peer");

@@ -97,6 +97,12 @@ public final class Simulation {
     /** This million of seeds has some that were recorded as runs that skip the log. They keep their runs. */
     private static final long RECORDED_MILLION = 14;
 
+    /**
+     * The ranges above come again after this seed. There followers answer reads, and cells also begin with version 9. Earlier seeds send all
+     * reads to the leader, and so keep their runs.
+     */
+    private static final long FIRST_READING = 100_000_000;
+
     /** The released versions. */
     static final List<Integer> RELEASES = List.of(1, 6, 7, 8, 9);
 
@@ -113,13 +119,14 @@ public final class Simulation {
     private final Clients clients;
     private final Nemesis nemesis;
 
-    private Simulation(long seed, Trace trace) {
-        this.seed = seed;
+    private Simulation(long wholeSeed, Trace trace) {
+        seed = wholeSeed % FIRST_READING;
+        boolean followersRead = seed != wholeSeed;
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
         // A longer list would change the run of each seed. The other cells begin with the current version.
-        List<Integer> releases = RELEASES.subList(0, isRestoring(seed) ? 4 : 2);
+        List<Integer> releases = RELEASES.subList(0, followersRead ? 5 : isRestoring(seed) ? 4 : 2);
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan, releases) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
@@ -145,6 +152,7 @@ public final class Simulation {
         invariants.add(level);
         for (Host host : cluster.hosts()) {
             host.install(plan.guards().firstVersion());
+            host.forwardReads(!followersRead);
             host.loseReports(!isOverSites(seed));
             host.prefer(isOverSites(seed) && !plan.isForgetful() ? forPlan.nextInt(3) : 0);
             host.allowContent(plan.guards().contentBytes(forPlan));
@@ -207,19 +215,19 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_RESTORING + number;
+        long seed = FIRST_READING + FIRST_RESTORING + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
     /** The same for the runs in which replicas return late and {@linkplain Plan#skippingLog skip the log}. */
     public static long skippingSeed(long number) {
-        long seed = FIRST_RESTORING + MILLION + number;
+        long seed = FIRST_READING + FIRST_RESTORING + MILLION + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
     /** The same for the runs {@linkplain #FIRST_OVER_SITES over sites}. */
     public static long siteSeed(long number) {
-        long seed = FIRST_OVER_SITES + number;
+        long seed = FIRST_READING + FIRST_OVER_SITES + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
@@ -436,7 +444,7 @@ public final class Simulation {
         long deadline = cluster.scheduler().now() + withinMs * MS;
         while (!done.getAsBoolean()) {
             if (cluster.scheduler().now() >= deadline) {
-                throw new Violation(Liveness.class, otherwise + " within " + withinMs + " ms (seed " + seed + ")");
+                throw new Violation(Liveness.class, otherwise + " within " + withinMs + " ms");
             }
             cluster.run(10);
         }

@@ -210,6 +210,8 @@ class SimulationTest {
                         "queue order checked",
                         "queue grant over a fail-over",
                         "told no-leader",
+                        "told timed-out",
+                        "position told for a read",
                         "told overloaded",
                         "session refused for load",
                         "told storage-full",

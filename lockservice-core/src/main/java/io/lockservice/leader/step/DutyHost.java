@@ -46,6 +46,11 @@ public interface DutyHost {
     /** Answers a read from this replica's state. */
     Reply read(ClientCall call);
 
+    /** Runs {@code reading} in this step if that has room for a long reply, or else in a later one. */
+    default void whenRoomToRead(ClientCall call, Runnable reading) {
+        reading.run();
+    }
+
     /**
      * Executes a request that concerns the cell itself, not the replicated state. Answers it now or later, by {@code
      * LeaderTerm.administered}.

@@ -69,6 +69,7 @@ public final class Host {
     private long heapBytes;
     private int priority;
     private boolean losesReports;
+    private boolean forwardsReads;
     private long incarnation;
     private final Set<Long> numbers = new HashSet<>();
     private long lastNumber;
@@ -193,6 +194,11 @@ public final class Host {
     /** Sets whether the process sends no reports to its peers. Recorded seeds were drawn without them, and keep their runs. */
     public void loseReports(boolean loses) {
         losesReports = loses;
+    }
+
+    /** Sets whether the leader answers all linearizable reads, as in the runs of recorded seeds. */
+    public void forwardReads(boolean forwards) {
+        forwardsReads = forwards;
     }
 
     /** Sets the size of the chunks that later processes propose. */
@@ -419,7 +425,8 @@ public final class Host {
         }
         lastCallId++;
         openCalls.put(lastCallId, answer);
-        offer(new Input.Called(lastCallId, call, timeoutMs, maxStaleMs));
+        boolean isForwarded = forwardsReads && maxStaleMs == Input.Called.LINEARIZABLE;
+        offer(new Input.Called(lastCallId, call, timeoutMs, isForwarded ? Input.Called.AT_LEADER : maxStaleMs));
         return true;
     }
 

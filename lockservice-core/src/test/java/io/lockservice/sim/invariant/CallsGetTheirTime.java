@@ -1,6 +1,5 @@
 package io.lockservice.sim.invariant;
 
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
@@ -62,7 +61,7 @@ public final class CallsGetTheirTime implements Observer {
                         .remove(respond.callId());
                 Long deadline = open.remove(respond.callId());
                 boolean isGivenUp = respond.answer().reply() instanceof Reply.Failed failed
-                        && failed.problem().code() == ProblemCode.NO_LEADER
+                        && failed.problem().code().isUnanswered()
                         && !(wasExecuted && failed.problem().detail().contains("no longer known"))
                         // Version 1 cannot send a call again under a new number, and gets this code instead.
                         && Feature.RENUMBERING.isKnownTo(host.version());

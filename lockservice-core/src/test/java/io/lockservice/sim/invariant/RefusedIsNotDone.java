@@ -72,7 +72,7 @@ public final class RefusedIsNotDone implements Observer {
 
     /** A place in a queue is answered twice: that it exists, and later that the wait has failed. */
     private static boolean isRefusal(ProblemCode code) {
-        return !code.kept() && code != ProblemCode.NO_LEADER;
+        return !code.kept() && !code.isUnanswered();
     }
 
     private void check(Forwarded call) {

@@ -30,6 +30,14 @@ final class ModelMutantsTest {
 
     static final List<Caught> ALL = List.of(
             new Caught(
+                    "replica.FollowerReadsTest",
+                    "aLeaderWithoutAMajorityTellsNoPosition",
+                    new Mutant(
+                            "a leader tells its position without knowing that it leads",
+                            "leader/LeaderTerm",
+                            "readIndex.whenCurrent(host.nowNanos(), answer);",
+                            "answer.run();")),
+            new Caught(
                     "paxos.ElectionTest",
                     "aPromiseOfAnEarlierNumberDoesNotCount",
                     new Mutant(

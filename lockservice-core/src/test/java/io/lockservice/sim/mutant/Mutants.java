@@ -170,6 +170,18 @@ final class Mutants {
                     "leader/LeaderTerm",
                     "leading = true;",
                     "leading = true; serving = true;"),
+            // Reads at followers
+            new Mutant("a read joins an earlier question", "gateway/FollowerReads", "asked + 1", "asked"),
+            new Mutant(
+                    "a follower reads before it has applied the position",
+                    "gateway/FollowerReads",
+                    "slots.put(read, slot);",
+                    "slots.put(read, 0L);"),
+            new Mutant(
+                    "a follower shows a part of a large change",
+                    "replica/FollowerState",
+                    "state.holdsBack(read) || ",
+                    ""),
             // Deadlines
             new Mutant(
                     "a replica at rest waits for a message",

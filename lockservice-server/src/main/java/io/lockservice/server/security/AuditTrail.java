@@ -201,7 +201,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
         }
         ProblemCode refusal =
                 reply instanceof Reply.Failed failed ? failed.problem().code() : null;
-        if (followed.requestId == null || (refusal != null && refusal != ProblemCode.NO_LEADER)) {
+        if (followed.requestId == null || (refusal != null && !refusal.isUnanswered())) {
             forget(followed);
             return;
         }

@@ -129,7 +129,7 @@ final class SessionLease {
 
     /** Other replicas would have to ask the same leader. A leader that is cut off soon stops leading. */
     private boolean isOnlyBusy(ProblemCode code) {
-        return code == ProblemCode.OVERLOADED || (code == ProblemCode.NO_LEADER && leads.getAsBoolean());
+        return code == ProblemCode.OVERLOADED || (code.isUnanswered() && leads.getAsBoolean());
     }
 
     private void answered(Reply reply) {
@@ -147,7 +147,7 @@ final class SessionLease {
                 ask();
             });
         } else if (reply instanceof Reply.Failed failed && !isEnding) {
-            throw failed.problem().code() == ProblemCode.NO_LEADER
+            throw failed.problem().code().isUnanswered()
                     ? new Disconnect(
                             Reason.NO_LEADER,
                             "no leader has renewed its session in time, so it should try another replica. A timeout above its "

@@ -17,7 +17,7 @@ import io.lockservice.server.http.exchange.Exchange;
 final class EventPoll {
     /** The leader has answered for this replica, which lacks the contents of the events. */
     private static final Problem BEHIND =
-            new Problem(ProblemCode.NO_LEADER, "this replica is behind its leader; ask another one");
+            new Problem(ProblemCode.TOO_STALE, "this replica is behind its leader; ask another one");
 
     private final Exchange exchange;
     private final EventSource source;

@@ -120,8 +120,9 @@ public final class RollbackResource {
         Request.Transaction transaction = Rollbacks.transaction(obstacle == null ? plan : NO_PLAN);
         if (!transaction.then().isEmpty()) {
             exchange.count(transaction);
-        } else if (!exchange.hasIdempotencyKey() || (obstacle != null && obstacle.code() == ProblemCode.NO_LEADER)) {
-            // Without a leader the caller's time is over, and that refusal leaves the outcome open anyway.
+        } else if (!exchange.hasIdempotencyKey()
+                || (obstacle != null && obstacle.code().isUnanswered())) {
+            // The caller's time is over, and that refusal leaves the outcome open anyway.
             didNothing(obstacle);
             return;
         }

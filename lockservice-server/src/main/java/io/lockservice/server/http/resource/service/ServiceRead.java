@@ -6,6 +6,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.registry.ServiceView;
@@ -64,7 +65,7 @@ final class ServiceRead {
     void current(long maxStaleMs, Consumer<Answer> then) {
         exchange.read(
                 new Request.GetCell(),
-                maxStaleMs,
+                fromThisReplica(maxStaleMs),
                 Reply.CellState.class,
                 (answer, cell) -> whenSeen(answer.revision(), () -> then.accept(answer)));
     }
@@ -79,6 +80,11 @@ final class ServiceRead {
                 exchange.caller().watch(() -> view.watch(name.leaf(), () -> exchange.guard(() -> look(since, reply))));
         endTimer = source.after(Math.max(1, waitMs), () -> show(since, maxStaleMs, reply));
         look(since, reply);
+    }
+
+    /** Only the revision of the answer counts, so the leader need not describe the cell. */
+    private static long fromThisReplica(long maxStaleMs) {
+        return maxStaleMs == Input.Called.LINEARIZABLE ? Input.Called.LINEARIZABLE_HERE : maxStaleMs;
     }
 
     private void look(long since, Consumer<Answer> reply) {
@@ -98,7 +104,7 @@ final class ServiceRead {
                 since,
                 () -> source.confirm(
                         new Request.GetCell(),
-                        maxStaleMs,
+                        fromThisReplica(maxStaleMs),
                         Reply.CellState.class,
                         (answer, cell) -> {
                             over = false;

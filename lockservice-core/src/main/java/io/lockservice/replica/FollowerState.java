@@ -1,0 +1,81 @@
+package io.lockservice.replica;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.codec.ReplySize;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.forecast.ReadBytes;
+import io.lockservice.gateway.OwnState;
+import io.lockservice.paxos.Paxos;
+import io.lockservice.replica.peers.Versions;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.RequestKind;
+import io.lockservice.wire.Feature;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which linearizable reads a follower answers itself, and answers them. */
+record FollowerState(StateMachine state, Paxos paxos, Versions versions, Reads reads, Outbox outbox)
+        implements OwnState {
+    /** The other reads need what only the leader has: leases, lock-delays, the records of caches, its clock, or its view of the replicas. */
+    private static final Set<RequestKind> OF_THE_STATE_ALONE = EnumSet.of(
+            RequestKind.READ_FILE,
+            RequestKind.GET_STAT,
+            RequestKind.EXPECT,
+            RequestKind.LIST_CHILDREN,
+            RequestKind.LIST_DESCENDANTS,
+            RequestKind.CHECK_SEQUENCER,
+            RequestKind.READ_EVENTS,
+            RequestKind.GET_ACL,
+            RequestKind.TEST_ACL,
+            RequestKind.CHECK_ACLS,
+            RequestKind.LIST_HISTORY_RULES,
+            RequestKind.LIST_VERSIONS);
+
+    /** Whether each replica that has applied the same slot gives the same reply. */
+    static boolean canAnswer(ClientCall call) {
+        // It takes a command to forget a key.
+        return call.request() instanceof Request.Transaction all
+                ? all.onlyReads() && call.keyToForget() == null
+                : OF_THE_STATE_ALONE.contains(RequestKind.of(call.request()));
+    }
+
+    @Override
+    public long appliedSlot() {
+        return paxos.chosenSlot();
+    }
+
+    @Override
+    public boolean follows(int leader) {
+        return Feature.FOLLOWER_READS.isKnownTo(Math.min(versions.own(), versions.of(leader))) && paxos.isCaughtUp();
+    }
+
+    @Override
+    public void askPosition(int leader, long incarnation, long question) {
+        outbox.add(new Effect.Send(leader, new Message.AskPosition(incarnation, question)));
+    }
+
+    @Override
+    public void whenRoom(ClientCall read, Runnable reading) {
+        reads.whenRoom(read, reading);
+    }
+
+    /** A read that could see a part of a large change waits at the leader. */
+    @Override
+    public @Nullable Reply read(ClientCall read) {
+        return state.holdsBack(read) || mayReadTooMuch(read) ? null : reads.now(read);
+    }
+
+    /** The leader's settings limit what a transaction reads, but they always allow a page. */
+    private boolean mayReadTooMuch(ClientCall call) {
+        return call.request() instanceof Request.Transaction
+                && state.costEstimator()
+                                .readBytes(
+                                        Footprint.of(call.request()),
+                                        call.principal(),
+                                        name -> ReadBytes.Written.NOTHING)
+                        > ReplySize.PAGE_BYTES;
+    }
+}
