@@ -195,6 +195,9 @@ public final class Simulation {
             cluster.hosts().forEach(host -> host.noteTimersEvery(20 + forPlan.nextInt(100)));
             clients.addTimers(plan.crowd(), forPlan);
         }
+        if (followersRead && Math.abs(seed) % 5 == 3 && !plan.isForgetful()) {
+            clients.addFleet(forPlan);
+        }
         hasCopies = keepsCopies || plan.crowd().caches() > 0;
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {

@@ -82,6 +82,7 @@ public final class Clients {
     private final List<LoadClient> loads = new ArrayList<>();
     private final List<HistoryClient> histories = new ArrayList<>();
     private final List<TimerClient> timers = new ArrayList<>();
+    private final List<FleetClient> fleets = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -187,6 +188,11 @@ public final class Clients {
         }
     }
 
+    /** Adds a client that reads in bursts. */
+    public void addFleet(SplittableRandom random) {
+        fleets.add(new FleetClient(caller("fleet", random), random.split(), world.times()));
+    }
+
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
         long counted = (long) (leaseMs * MS * (1 - crowd.driftPercent() / 100.0) / rate);
@@ -214,12 +220,14 @@ public final class Clients {
         loads.forEach(LoadClient::start);
         histories.forEach(HistoryClient::start);
         timers.forEach(TimerClient::start);
+        fleets.forEach(FleetClient::start);
         auditor.start();
     }
 
     /** Stops the loss of messages between clients and replicas, and the use of files. */
     public void calm() {
         callers.forEach(Caller::calm);
+        fleets.forEach(FleetClient::finish);
         registers.forEach(RegisterClient::finish);
     }
 

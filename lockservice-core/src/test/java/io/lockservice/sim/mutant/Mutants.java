@@ -171,7 +171,7 @@ final class Mutants {
                     "leading = true;",
                     "leading = true; serving = true;"),
             // Reads at followers
-            new Mutant("a read joins an earlier question", "gateway/FollowerReads", "asked + 1", "asked"),
+            new Mutant("a read joins an earlier question", "gateway/FollowerReads", "asked + 1", "answered + 1"),
             new Mutant(
                     "a follower reads before it has applied the position",
                     "gateway/FollowerReads",
