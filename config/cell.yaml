@@ -55,6 +55,9 @@ replicas:
 #   http         true: the HTTP port speaks HTTPS. false: only the connections between replicas use TLS. Default: false.
 #   engine       jdk or boringssl. BoringSSL is faster, but each replica and client then needs a key of the kind RSA, P-256 or P-384.
 #                See docs/running/certificates.md. Default: jdk.
+#   ciphers      compatible or forward-secret, for all ports. With forward-secret, TLS 1.2 needs ECDHE with AES-GCM or ChaCha20. With
+#                compatible and an RSA key, a client may also choose CBC, or a cipher without forward secrecy. A release before version
+#                10 refuses this key. Default: compatible.
 #
 # tls:
 #   certificate: certs/replica-{id}.pem
@@ -63,6 +66,7 @@ replicas:
 #   withdrawn: certs/withdrawn.txt
 #   http: true
 #   engine: jdk
+#   ciphers: forward-secret
 
 # Who may use the cell. docs/running/security.md shows how to set it up. Clients can authenticate with a token, or with a certificate
 # if `tls.http` is true. If neither is set up, a replica listens at 127.0.0.1 only, whatever `listen` says.

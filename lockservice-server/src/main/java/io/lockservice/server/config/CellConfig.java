@@ -133,6 +133,7 @@ public record CellConfig(
      * @param http whether the HTTP port uses TLS. The connections between replicas always do
      * @param withdrawn the revoked certificates, or null for the default: see {@link #withdrawnFile}
      * @param boringSsl whether to use BoringSSL instead of the JDK
+     * @param forwardSecret whether to allow only ciphers with forward secrecy and authenticated encryption
      */
     public record Tls(
             Path certificate,
@@ -140,8 +141,15 @@ public record CellConfig(
             Path authority,
             boolean http,
             @Nullable Path withdrawn,
-            boolean boringSsl) {
+            boolean boringSsl,
+            boolean forwardSecret) {
         static final String ID = "{id}";
+
+        /** With the default ciphers. */
+        public Tls(
+                Path certificate, Path key, Path authority, boolean http, @Nullable Path withdrawn, boolean boringSsl) {
+            this(certificate, key, authority, http, withdrawn, boringSsl, false);
+        }
 
         /** With the JDK's engine. */
         public Tls(Path certificate, Path key, Path authority, boolean http, @Nullable Path withdrawn) {
@@ -166,7 +174,8 @@ public record CellConfig(
                     path(authority, replicaId),
                     http,
                     withdrawn == null ? null : path(withdrawn, replicaId),
-                    boringSsl);
+                    boringSsl,
+                    forwardSecret);
         }
 
         public ConfiguredFile certificateFile() {

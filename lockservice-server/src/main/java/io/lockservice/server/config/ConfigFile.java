@@ -196,7 +196,8 @@ public final class ConfigFile {
                 pem(section, "authority", "certs/authority.pem"),
                 section.flag("http", false),
                 withdrawn == null ? null : path(section, "withdrawn", withdrawn),
-                chooses(section, "engine", "jdk", "boringssl"));
+                chooses(section, "engine", "jdk", "boringssl"),
+                chooses(section, "ciphers", "compatible", "forward-secret"));
         section.end();
         return tls;
     }

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
@@ -22,6 +23,8 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
 
     /** What was decrypted before the port had the socket. */
     private final Queue<Object> early = new ArrayDeque<>(1);
+
+    private boolean hasInputEnded;
 
     SocketMove(Channel socket, SocketLoop loop) {
         this.socket = socket;
@@ -49,7 +52,7 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
         context.fireChannelReadComplete().pipeline().remove(this);
         // Vert.x expects a socket to close when its input ends.
         socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
-        if (((DuplexChannel) socket).isInputShutdown()) {
+        if (hasInputEnded || ((DuplexChannel) socket).isInputShutdown()) {
             socket.eventLoop().execute(() -> {
                 ChannelFuture unused = socket.close();
             });
@@ -59,6 +62,12 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
         early.add(bytes);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        hasInputEnded |= event instanceof ChannelInputShutdownEvent;
+        context.fireUserEventTriggered(event);
     }
 
     @Override

@@ -157,6 +157,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         // This listener runs before the first decrypted byte passes.
         handler.handshakeFuture().addListener(ended -> {
             if (ended.isSuccess()) {
+                socket.pipeline().addAfter(socket.pipeline().context(handler).name(), null, new TlsGoodbye());
                 loop.thread().execute(this::leave);
                 onSuccess.accept(handler.engine().getSession());
             } else {

@@ -5,6 +5,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,6 +31,18 @@ record Credentials(
         SslContext connecting) {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
+    /** The ciphers of TLS 1.3, and the same ones with ECDHE for TLS 1.2. */
+    private static final List<String> FORWARD_SECRET = List.of(
+            "TLS_AES_128_GCM_SHA256",
+            "TLS_AES_256_GCM_SHA384",
+            "TLS_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+
     /** A client that resumes a session does not send its certificate again, so a session must not last for long. */
     private static final long SESSION_SECONDS = 3_600;
 
@@ -45,16 +58,19 @@ record Credentials(
                     authority,
                     build(
                             engine,
+                            files,
                             SslContextBuilder.forServer(certificates.key())
                                     .trustManager(authority)
                                     .clientAuth(ClientAuth.OPTIONAL)),
                     build(
                             engine,
+                            files,
                             SslContextBuilder.forServer(certificates.key())
                                     .trustManager(replicas)
                                     .clientAuth(ClientAuth.REQUIRE)),
                     build(
                             engine,
+                            files,
                             SslContextBuilder.forClient()
                                     .keyManager(certificates.key())
                                     .trustManager(replicas)
@@ -80,7 +96,10 @@ record Credentials(
         return Collections.min(chain(), Comparator.comparing(X509Certificate::getNotAfter));
     }
 
-    private static SslContext build(SslProvider engine, SslContextBuilder builder) throws SSLException {
+    private static SslContext build(SslProvider engine, Tls files, SslContextBuilder builder) throws SSLException {
+        if (files.forwardSecret()) {
+            builder.ciphers(FORWARD_SECRET, SupportedCipherSuiteFilter.INSTANCE);
+        }
         return builder.sslProvider(engine)
                 .protocols(PROTOCOLS)
                 .sessionTimeout(SESSION_SECONDS)

@@ -530,6 +530,14 @@ class ConfigFileTest {
     }
 
     @Test
+    void tlsLimitsItsCiphersOnlyOnRequest() {
+        assertFalse(Objects.requireNonNull(read(MINIMAL + "tls: {}\n").tls()).forwardSecret());
+        CellConfig config = read(MINIMAL + "tls: {ciphers: forward-secret}\n");
+        assertTrue(Objects.requireNonNull(config.tls()).of(2).forwardSecret());
+        assertTrue(problem(MINIMAL + "tls: {ciphers: HIGH}\n").contains("choose compatible or forward-secret"));
+    }
+
+    @Test
     void tlsHasTwoEngines() {
         CellConfig config = read(MINIMAL + "tls: {engine: boringssl}\n");
         assertTrue(Objects.requireNonNull(config.tls()).of(2).boringSsl());

@@ -101,6 +101,44 @@ final class ClientSocketsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGoodbyeEndsTheConnectionAfterItsLastRequest(boolean waitsForThePort) throws Exception {
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        serve(socket -> socket.closeHandler(closed -> seen.add("end")).handler(request -> {
+            seen.add(request.toString());
+            socket.write(request);
+        }));
+        Socket tcp = new Socket(InetAddress.getLoopbackAddress(), port) {
+            /** With TLS, only close_notify tells of the end. */
+            @Override
+            public void shutdownOutput() throws IOException {
+                if (engine.equals("plain")) {
+                    super.shutdownOutput();
+                }
+            }
+        };
+        Semaphore replica = new Semaphore(waitsForThePort ? 1 : 0);
+        vertx.runOnContext(here -> replica.acquireUninterruptibly());
+        try (Socket client = over(tcp)) {
+            if (waitsForThePort) {
+                accepted.take();
+            }
+            client.getOutputStream().write('a');
+            client.shutdownOutput();
+            replica.release();
+
+            assertEquals("a", seen.take());
+            assertEquals("end", seen.take());
+            // BoringSSL writes nothing after a goodbye.
+            if (!engine.equals("boringssl")) {
+                assertArrayEquals(new byte[] {'a'}, client.getInputStream().readAllBytes());
+            }
+        } finally {
+            replica.release();
+        }
+    }
+
     @Test
     void aPortThatPausesGetsAtMostOneMoreRead() throws Exception {
         AtomicLong received = new AtomicLong();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Waiting;
 import io.lockservice.server.LogLines;
+import io.lockservice.server.config.CellConfig.Tls;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.sockets.PortTls;
@@ -73,7 +74,7 @@ class HttpsPortTest {
     private final Vertx vertx;
     private final String engine;
     private @Nullable HttpServer server;
-    private @Nullable ReplicaTls tls;
+    private volatile @Nullable ReplicaTls tls;
 
     HttpsPortTest(String engine, int socketLoops) {
         this.engine = engine;
@@ -85,7 +86,12 @@ class HttpsPortTest {
         HttpServerOptions options =
                 new HttpServerOptions().setHost("127.0.0.1").setPort(0).setHttp2ClearTextEnabled(false);
         tls = ReplicaTls.open(TestAuthority.withEngine(authority.replicas(directory, true, 1), engine), 1);
-        PortTls port = new PortTls(tls::forClients, TO_PLAIN_HTTP, MAX_HANDSHAKES, true, (address, why) -> {});
+        PortTls port = new PortTls(
+                () -> Objects.requireNonNull(tls).forClients(),
+                TO_PLAIN_HTTP,
+                MAX_HANDSHAKES,
+                true,
+                (address, why) -> {});
         HttpServer opening = vertx.createHttpServer(options)
                 .requestHandler(request -> request.response()
                         .end("you are " + CommonName.ofPeer(ClientSockets.tlsOf(request.connection()))));
@@ -182,6 +188,33 @@ class HttpsPortTest {
             IOException end =
                     assertThrows(IOException.class, () -> new DataInputStream(socket.getInputStream()).readByte());
             assertFalse(end instanceof SocketTimeoutException);
+        }
+    }
+
+    @Test
+    void aSettingRefusesCiphersWithoutForwardSecrecy() throws Exception {
+        KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
+        rsa.initialize(2048);
+        authority.sign("replica-1", rsa.generateKeyPair()).write(directory, "replica-1");
+        Objects.requireNonNull(tls).reload();
+        shakeHands("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA");
+
+        Tls usual = TestAuthority.withEngine(authority.replicas(directory, true), engine);
+        tls = ReplicaTls.open(
+                new Tls(usual.certificate(), usual.key(), usual.authority(), true, null, usual.boringSsl(), true), 1);
+
+        shakeHands("TLS_AES_128_GCM_SHA256");
+        shakeHands("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
+        assertThrows(IOException.class, () -> shakeHands("TLS_RSA_WITH_AES_128_CBC_SHA"));
+        assertThrows(IOException.class, () -> shakeHands("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA"));
+    }
+
+    private void shakeHands(String cipher) throws Exception {
+        try (SSLSocket socket =
+                (SSLSocket) authority.trustedBy(null).getSocketFactory().createSocket("127.0.0.1", port())) {
+            socket.setEnabledCipherSuites(new String[] {cipher});
+            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertEquals('H', socket.getInputStream().read());
         }
     }
 
