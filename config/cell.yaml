@@ -312,8 +312,8 @@ calls:
   # window is full, further large writes wait at the replica, and get 503 if they are still queued at their timeout. Reads and
   # keep-alives bypass the queue. So do lock requests and small writes, unless a write of their channel is queued.
   windowBytes: 262144
-  # [100 to 1000000000] Keep-alives a second that the leader can always answer. It counts two per lease for each session, and at
-  # least one every 20 s. The Java client sends about four per lease, so lower this if your machines cannot answer twice as many.
+  # [100 to 1000000000] Pairs of keep-alives that the leader can always answer in a second, so 2000 stands for 4,000 keep-alives. It
+  # counts four per lease for each session, as the Java client sends them, and at least one every 20 s.
   #
   # Beyond this rate, new sessions may add a quarter of this load each second, while the leader is late for less than a quarter of its
   # time. A reserve of another eighth admits operators, and authenticated principals with less than an eighth of all sessions. A

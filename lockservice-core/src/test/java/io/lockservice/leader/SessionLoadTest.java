@@ -10,16 +10,19 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.leader.session.KeepAlives;
+import io.lockservice.leader.session.Leases;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader that is behind refuses new sessions, and keeps those that it has. */
 final class SessionLoadTest {
     private static final long LEASE_MS = 12_000;
 
-    /** Each session needs a keep-alive every six seconds. */
+    /** Each session sends a pair of keep-alives every six seconds. */
     private static final int SURE_SESSIONS = 120;
 
     private static final long LATE_MS = 90;
@@ -59,6 +62,22 @@ final class SessionLoadTest {
 
         leader.stepMs(5_000, 0);
         assertEquals(SURE_SESSIONS / 4, openAll(), "time in which nobody asks is not saved up");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12000, 1200, 120", "40000, 360, 400", "60000, 240, 600"})
+    void aSessionCountsFourKeepAlivesInALease(long leaseMs, long inAnHour, int admitted) {
+        assertEquals(inAnHour, Leases.loadOf(leaseMs));
+        for (int i = 0; i <= admitted; i++) {
+            leader.call(ClientCall.of(new Request.OpenSession("s" + i, "", leaseMs, Map.of())));
+        }
+
+        assertEquals(admitted, leader.state().sessionCount());
+    }
+
+    @Test
+    void aLongLeaseCountsAKeepAliveEveryTwentySeconds() {
+        assertEquals(3_600 / 20, Leases.loadOf(600_000));
     }
 
     @Test

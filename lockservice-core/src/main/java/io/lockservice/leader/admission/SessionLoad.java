@@ -13,7 +13,7 @@ import io.lockservice.share.FairLimiter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the cell have only as many sessions as this leader can keep alive. Their load is the number of keep-alives that they need in an
+ * Lets the cell have only as many sessions as this leader can keep alive. Their load is the number of keep-alives that they send in an
  * hour. Up to a configured load, nothing here has any effect.
  *
  * <p>Nobody knows how much more the machine can do, so the leader tries it out. The load may grow slowly while the leader's steps are on
@@ -51,12 +51,17 @@ public final class SessionLoad implements Duty {
     /** The part of the recent time for which a step was overdue. */
     private double late;
 
-    /** {@code surePerSecond} is the number of keep-alives that every leader can answer. */
+    /** {@code surePerSecond} is the number of pairs of keep-alives that every leader can answer. */
     public SessionLoad(StateMachine state, Leases leases, ProposedWrites proposed, long surePerSecond) {
         this.state = state;
         this.leases = leases;
         this.proposed = proposed;
         this.sureLoad = surePerSecond * HOUR_SECONDS;
+    }
+
+    /** Converts a load to the unit of the setting, which the limits here have too. */
+    private static long pairs(long keepAlives) {
+        return keepAlives / 2;
     }
 
     /** The load that a request adds. */
@@ -67,7 +72,7 @@ public final class SessionLoad implements Duty {
     /** All clients are about to come to a new leader, so it counts as busy. */
     @Override
     public void start(long nowNanos) {
-        mostLoad = (double) Math.max(sureLoad, leases.load());
+        mostLoad = (double) Math.max(sureLoad, pairs(leases.load()));
         late = BEHIND;
     }
 
@@ -75,7 +80,7 @@ public final class SessionLoad implements Duty {
     public void stepped(long passedNanos, long lateNanos) {
         long countedNanos = Math.min(passedNanos, MEMORY_NANOS);
         late += ((double) Math.min(lateNanos, countedNanos) - late * (double) countedNanos) / MEMORY_NANOS;
-        long load = leases.load();
+        long load = pairs(leases.load());
         double growth = late < BUSY ? (double) sureLoad / GROWTH_SHARE : 0;
         double grown = mostLoad + growth * (double) countedNanos / SECOND_NANOS;
         mostLoad = Math.max((double) sureLoad, Math.min(grown, (double) load + growth));
@@ -83,7 +88,7 @@ public final class SessionLoad implements Duty {
 
     /** How much of the time since the last step the leases get back. */
     public long givenBackNanos(long passedNanos) {
-        return late > BEHIND && leases.load() > sureLoad ? passedNanos - passedNanos / SLOWEST : 0;
+        return late > BEHIND && pairs(leases.load()) > sureLoad ? passedNanos - passedNanos / SLOWEST : 0;
     }
 
     /** Why the write may not open its session now. Null if it may, or if it opens none. */
@@ -93,7 +98,7 @@ public final class SessionLoad implements Duty {
         if (!(call.request() instanceof Request.OpenSession open)) {
             return null;
         }
-        long load = leases.load() + proposed.sessionLoad();
+        long load = pairs(leases.load() + proposed.sessionLoad());
         long limit = (long) mostLoad;
         return load < limit || (load < limit + FairLimiter.reserveOf(limit) && mayUseReserve(call, open)) ? null : FULL;
     }

@@ -18,7 +18,7 @@ public final class Leases {
     /** Retry interval for commands that end sessions. The log refuses a command if too many are waiting. */
     private static final long RETRY_NANOS = 250_000_000;
 
-    /** Clients renew twice in each lease, and the Java client at least this often. */
+    /** Clients renew about four times in each lease, and the Java client at least this often. */
     private static final long LONGEST_GAP_MS = 20_000;
 
     private final Map<String, Long> leaseMs = new HashMap<>();
@@ -41,9 +41,9 @@ public final class Leases {
     private long givenBackNanos;
     private long load;
 
-    /** How many keep-alives a session needs in an hour. */
+    /** How many keep-alives a session sends in an hour, rounded down to whole pairs. */
     public static long loadOf(long leaseMs) {
-        return 3_600_000 / Math.max(1, Math.min(LONGEST_GAP_MS, leaseMs / 2));
+        return 2 * (3_600_000 / Math.max(1, Math.min(2 * LONGEST_GAP_MS, leaseMs / 2)));
     }
 
     /** The {@link #loadOf} all sessions. */
