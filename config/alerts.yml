@@ -73,7 +73,12 @@ groups:
           runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
 
       - alert: LockserviceDiskFull
-        expr: lockservice_disk_low == 1 or disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9
+        # A small disk never has 1 GB to spare, so a free fifth is enough.
+        expr: |
+          lockservice_disk_low == 1 or (
+            disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9
+              unless ignoring (path) disk_free_bytes > disk_total_bytes / 5
+          )
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -139,6 +139,18 @@ tests:
           - {labels: '{alertname="LockserviceNoSpare"}', value: 1}
           - {labels: '{alertname="LockserviceNotReady"}', value: 1}
 
+  - name: the smallest disk of the manual has its largest data directory, and then fills
+    interval: 10s
+    input_series:
+      - {series: 'disk_total_bytes{cell="a",replica="1",path="/"}', values: 1000000000x40}
+      - {series: 'disk_free_bytes{cell="a",replica="1",path="/"}', values: 270000000x20 190000000x20}
+      - {series: 'lockservice_checkpoint_size_bytes{cell="a",replica="1"}', values: 20000000x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 3m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="LockserviceDiskFull"}', value: 1}]
+
   - name: the disk fills
     interval: 10s
     input_series:
