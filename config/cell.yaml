@@ -106,7 +106,7 @@ http:
   # [1 to 1000000] Largest number of open connections. A reserve of further ones serves only health checks, operators, DELETE
   # requests and keep-alives. With HTTPS, as many again may be in their TLS handshake. Except for an operator, a connection from the
   # reserve serves one request, and a keep-alive on it does not wait.
-  # The limit for open files of the process must be higher.
+  # A small heap or a low limit on open files lowers this number: see docs/running/deploy.md.
   maxConnections: 10000
   # [1024 to 8388608] Largest body of a request.
   maxBodyBytes: 1048576
@@ -324,9 +324,13 @@ calls:
 # The connections between replicas.
 bus:
   # [1048576 to 1073741824, at least paxos.pipelineSlots times paxos.batchBytes] Largest size of the messages that wait for the
-  # connection to one other replica. Further messages are dropped, and sent again later. They take about three times as much
-  # memory.
+  # connection to one other replica. Further calls and answers wait in twice as much memory, where the readers of one file share its
+  # bytes. Everything beyond that is dropped, and sent again later.
   windowBytes: 4194304
+  # [0 to 67108864] Size of the socket's buffer on the connection to another replica. Heartbeats cannot pass what is in it, so give 16384
+  # if a line has less than 4 Mbit/s. A connection then carries at most twice this size in a round trip. With 0, Linux fits the buffer to
+  # the line, and other systems use 256 KiB. A release before version 10 refuses this key.
+  sendBufferBytes: 0
 
 # Quotas protect the cell from a program that uses too much. The defaults are far above what programs need; the heap and the
 # disks have limits of their own. A refusal has the status 429 and names the key. Deleting and releasing always works.

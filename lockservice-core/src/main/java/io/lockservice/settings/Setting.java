@@ -64,6 +64,7 @@ public enum Setting {
     CALLS_SURE_KEEP_ALIVES("calls.sureKeepAlives", 2_000, 100, 1_000_000_000),
 
     BUS_WINDOW_BYTES("bus.windowBytes", 4 * Size.MIB, Size.MIB, 1024 * Size.MIB),
+    BUS_SEND_BUFFER_BYTES("bus.sendBufferBytes", 0, 0, 64 * Size.MIB),
 
     QUOTAS_NODES("quotas.nodes", 10_000_000, 1, Integer.MAX_VALUE),
     QUOTAS_CONTENT_BYTES("quotas.contentBytes", 64 * 1024 * Size.MIB, 1, Size.TIB),

@@ -3,6 +3,7 @@ package io.lockservice.server;
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.admission.Admission;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.Incarnation;
 import io.lockservice.server.bus.ReplicaBus;
@@ -23,6 +24,7 @@ import io.lockservice.server.registry.StatusLog;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.server.security.HostNames;
+import io.lockservice.server.sockets.FileBudget;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.StoredCellId;
@@ -156,6 +158,21 @@ public final class ReplicaServer {
         }
     }
 
+    /** Logs what the replica allows, as a warning if the limit on open files costs it connections of clients. */
+    private static void fitToOpenFiles(int self, Admission admission) {
+        FileBudget budget = FileBudget.OF_PROCESS;
+        boolean isShort = admission.lower(Limit.CONNECTIONS, budget.connections());
+        admission.lower(Limit.CHECK_CONNECTIONS, budget.checkConnections());
+        LOG.log(
+                isShort ? Level.WARNING : Level.INFO,
+                "replica {0}: allows {1} connections of clients, {2} for DNS and {3} for health checks{4}",
+                self,
+                admission.size(Limit.CONNECTIONS),
+                budget.dnsConnections(),
+                admission.size(Limit.CHECK_CONNECTIONS),
+                isShort ? ", because the limit on open files is " + budget.files() + "; raise it (ulimit -n)" : "");
+    }
+
     /** Closes the directory if the start fails. */
     private static ReplicaServer serve(
             CellConfig listed,
@@ -188,6 +205,7 @@ public final class ReplicaServer {
                     config.settings(),
                     parts.metrics()::quotaExceeded,
                     System::nanoTime);
+            fitToOpenFiles(member.id(), admission);
             HealthChecks checks = new HealthChecks(
                     parts.driver(), config.checkNetworks(), admission.checkConnections(), bus::sendSoon);
             cleanup.add(() -> BlockingFutures.briefly(checks.close()));
@@ -307,7 +325,11 @@ public final class ReplicaServer {
             return Optional.empty();
         }
         return Optional.of(new DnsSettings(
-                config.cell(), member.listen(), member.dns(), config.settings(), DnsSettings.Limits.DEFAULT));
+                config.cell(),
+                member.listen(),
+                member.dns(),
+                config.settings(),
+                DnsSettings.Limits.DEFAULT.withAtMost(FileBudget.OF_PROCESS.dnsConnections())));
     }
 
     private static HttpSettings httpSettings(

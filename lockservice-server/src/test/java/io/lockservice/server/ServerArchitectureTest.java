@@ -183,6 +183,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule BUS = only(
             "bus",
+            "api..",
             "server.sockets..",
             "server.logging..",
             "settings..",
@@ -205,7 +206,7 @@ final class ServerArchitectureTest {
 
     /** The replica and its admission belong to one thread, so the code of the other threads cannot name them. */
     @ArchTest
-    static final ArchRule SOCKETS = only("sockets", "check..");
+    static final ArchRule SOCKETS = only("sockets", "check..", "com.sun.management..");
 
     @ArchTest
     static final ArchRule TLS = only("tls", "server.config..", "credentials..");

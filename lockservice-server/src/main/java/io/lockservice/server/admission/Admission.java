@@ -103,6 +103,13 @@ public final class Admission {
         return limiter(limit).part(tenant);
     }
 
+    /** Lowers {@code limit} to {@code most}, before its first use. Returns whether it was higher. */
+    public boolean lower(Limit limit, long most) {
+        long before = size(limit);
+        limiter(limit).limit(Math.min(before, most));
+        return before > most;
+    }
+
     /** The size of {@code limit}, without its reserve. */
     public long size(Limit limit) {
         return limiter(limit).limit();

@@ -2,15 +2,18 @@ package io.lockservice.server.bus;
 
 import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.logging.ThrottledLog;
+import io.lockservice.server.sockets.AcceptedSockets;
 import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.sockets.SocketTransport;
 import io.lockservice.server.tls.ReplicaTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.vertx.core.net.TcpConfig;
 import java.net.InetSocketAddress;
@@ -20,11 +23,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the connections of the event bus their TLS, a {@link FrameLimit} and a {@link SendBuffer}. With its own TLS, the event bus could
- * neither get new certificates nor know which replica it connects to.
+ * Gives the connections of the event bus their TLS, a {@link FrameLimit} and their buffers. With its own TLS, the event bus could
+ * neither get new certificates nor know which replica it connects to. The connections to all other ports count as {@link AcceptedSockets}.
  */
 final class BusTransport extends SocketTransport {
     private static final char SEPARATOR = '@';
+    private static final System.Logger LOG = System.getLogger(BusTransport.class.getName());
+    private static final String NO_FILES =
+            "new connections are closed, because clients have their share of the open files; raise that limit (ulimit -n)";
 
     /**
      * How much may wait in a socket without being under way. Heartbeats cannot overtake that. Only epoll has this option, and it is
@@ -37,7 +43,7 @@ final class BusTransport extends SocketTransport {
     private final TlsFailures failures = new TlsFailures(lines);
     private final Accepted accepted;
     private final @Nullable ReplicaTls tls;
-    private final long leaseMs;
+    private final int sendBufferBytes;
 
     /**
      * The replica to which this thread connects next. Vert.x converts the address and then creates the channel, without
@@ -48,13 +54,13 @@ final class BusTransport extends SocketTransport {
     /**
      * @param busPort the port on which the event bus listens
      * @param tls null for connections without TLS
-     * @param leaseMs see {@link SendBuffer}
+     * @param sendBufferBytes 0 to let the system choose
      */
-    BusTransport(int busPort, @Nullable ReplicaTls tls, long leaseMs) {
+    BusTransport(int busPort, @Nullable ReplicaTls tls, int sendBufferBytes, AcceptedSockets clients) {
         super(ClientSockets.loopsOfThisMachine());
-        this.accepted = new Accepted(busPort, tls, failures, lines);
+        this.accepted = new Accepted(busPort, tls, failures, lines, clients);
         this.tls = tls;
-        this.leaseMs = leaseMs;
+        this.sendBufferBytes = sendBufferBytes;
     }
 
     /**
@@ -72,9 +78,17 @@ final class BusTransport extends SocketTransport {
 
     @Override
     public void configure(TcpConfig options, boolean isDomainSocket, ServerBootstrap server) {
-        // A port for clients replaces this handler.
-        server.handler(accepted);
         super.configure(options, isDomainSocket, server);
+        @Nullable ChannelHandler ofPort = server.config().handler();
+        server.handler(new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel listener) {
+                listener.pipeline().addLast(accepted);
+                if (ofPort != null) {
+                    listener.pipeline().addLast(ofPort);
+                }
+            }
+        });
     }
 
     @Override
@@ -97,14 +111,25 @@ final class BusTransport extends SocketTransport {
             @Nullable Integer replica = NEXT.get();
             NEXT.remove();
             if (replica != null) {
-                connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
-                connection.pipeline().addLast(new SendBuffer(leaseMs, ReplicaBus::monotonicMs));
+                limitBuffer(connection);
             }
             if (replica != null && tls != null) {
                 connection.pipeline().addLast(tls.connecting(replica), failures);
             }
             return connection;
         };
+    }
+
+    /** Sets a size only if it must, because any size stops Linux from fitting the buffer to the line. */
+    private void limitBuffer(Channel connection) {
+        boolean limitsUnsent = connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
+        if (sendBufferBytes > 0 || !limitsUnsent) {
+            connection
+                    .config()
+                    .setOption(
+                            ChannelOption.SO_SNDBUF,
+                            sendBufferBytes > 0 ? sendBufferBytes : SendQueue.MOST_ENVELOPE_BYTES);
+        }
     }
 
     /** Handles accepted connections before the server does. */
@@ -114,13 +139,20 @@ final class BusTransport extends SocketTransport {
         private final @Nullable ReplicaTls tls;
         private final TlsFailures failures;
         private final ThrottledLog lines;
+        private final AcceptedSockets clients;
         private final Set<Channel> listeners = ConcurrentHashMap.newKeySet();
 
-        Accepted(int busPort, @Nullable ReplicaTls tls, TlsFailures failures, ThrottledLog lines) {
+        Accepted(
+                int busPort,
+                @Nullable ReplicaTls tls,
+                TlsFailures failures,
+                ThrottledLog lines,
+                AcceptedSockets clients) {
             this.busPort = busPort;
             this.tls = tls;
             this.failures = failures;
             this.lines = lines;
+            this.clients = clients;
         }
 
         boolean isOnBusPort() {
@@ -148,6 +180,12 @@ final class BusTransport extends SocketTransport {
                     connection.pipeline().addLast(tls.accepting(), failures);
                 }
                 connection.pipeline().addLast(new FrameLimit(lines));
+            } else if (accepted instanceof Channel client && !clients.admit(client)) {
+                client.unsafe().closeForcibly();
+                if (lines.isDue(NO_FILES)) {
+                    LOG.log(System.Logger.Level.WARNING, NO_FILES);
+                }
+                return;
             }
             context.fireChannelRead(accepted);
         }

@@ -133,7 +133,6 @@ final class BusVertx {
                 .setTrustAll(false)
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true)
-                .setSendBufferSize(SendBuffer.MOST_BYTES)
                 .setClusterPingInterval(PING_MS)
                 .setClusterPingReplyInterval(PONG_WITHIN_MS)
                 .setReadIdleTimeout(READ_IDLE_MS)

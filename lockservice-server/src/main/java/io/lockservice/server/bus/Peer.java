@@ -1,6 +1,7 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.replica.CellId;
+import io.lockservice.replica.Message;
 import io.lockservice.replica.line.Lane;
 import io.lockservice.replica.line.Pieces;
 import io.lockservice.replica.line.SendQueue;
@@ -15,6 +16,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ final class Peer {
     /** Messages of a process that has ended arrive within this time, if at all. */
     private static final long STALE_MS = 10_000;
 
+    /** After the log has found no room, held calls leave the window nearly empty for this long, so that its next attempt fits. */
+    private static final long LOG_FIRST_MS = 1_000;
+
     private static final Logger LOG = System.getLogger(Peer.class.getName());
 
     private final int self;
@@ -37,11 +42,14 @@ final class Peer {
     private final LongSupplier clockMs;
     private final Function<byte[], Future<Void>> wire;
     private Runnable whenUnwritten = () -> {};
+    private Runnable whenRoom = () -> {};
     private final Reachability reachability = new Reachability();
     private final PeerLog log;
     private final PeerCounters counters = new PeerCounters();
     private final SendQueue queue = new SendQueue(SendQueue.LEAST_ENVELOPE_BYTES);
     private final Pieces pieces = new Pieces();
+    private final HeldCalls held;
+    private long logFirstUntilMs = Long.MIN_VALUE;
     private String cell = "";
     private CellId cellId = CellId.NONE;
     private Incarnation own = new Incarnation(0, 0);
@@ -71,7 +79,42 @@ final class Peer {
         this.gate = new PeerGate(windowBytes, clockMs.getAsLong());
         this.clockMs = clockMs;
         this.wire = wire;
+        this.held = new HeldCalls(windowBytes);
         this.log = new PeerLog(self, replicaId);
+    }
+
+    /** Queues a message. A call or an answer that finds no room is held, and {@code encoder} runs again when there is some. */
+    void send(Message message, Supplier<byte[]> encoder) {
+        if (message.outdatesProposals()) {
+            queue.dropProposals();
+        } else if (message instanceof Message.CallGone gone) {
+            held.remove(gone, false);
+        }
+        byte[] bytes = encoder.get();
+        Lane lane = Lane.of(message, bytes.length);
+        long nowMs = clockMs.getAsLong();
+        if (!(message instanceof Message.OfCalls) || lane == Lane.URGENT || gate.isShut(nowMs)) {
+            send(bytes, lane, message.subject());
+            return;
+        }
+        HeldCalls.Call call = new HeldCalls.Call(message, bytes.length, encoder);
+        if (!held.blocks(call) && gate.admits(queue.bytes(), bytes.length, lane, nowMs)) {
+            enqueue(call, bytes);
+        } else if (held.add(call)) {
+            counters.droppedMessages.incrementAndGet();
+        }
+    }
+
+    private void enqueue(HeldCalls.Call call, byte[] bytes) {
+        held.noteQueued(call);
+        send(bytes, call.lane(), call.message().subject());
+    }
+
+    /** Held calls of any size leave the log a part of the window. */
+    private boolean hasRoomFor(HeldCalls.Call call) {
+        long nowMs = clockMs.getAsLong();
+        return (nowMs >= logFirstUntilMs || queue.bytes() < SendQueue.LEAST_ENVELOPE_BYTES)
+                && gate.admits(queue.bytes(), call.length(), Lane.LARGE_CALLS, nowMs);
     }
 
     /** Same as {@link #send(byte[], Lane, Object)}, for a message that is never sent again. */
@@ -91,15 +134,18 @@ final class Peer {
         long aheadBytes =
                 lane == Lane.URGENT ? Math.min(queue.bytes(), queue.urgentBytes() + windowBytes / 2) : queue.bytes();
         boolean isAdmitted = fits && gate.admits(aheadBytes, message.length, lane, nowMs);
+        if (!isAdmitted && lane == Lane.BULK) {
+            logFirstUntilMs = nowMs + LOG_FIRST_MS;
+        }
         if (!isAdmitted || queue.add(message, lane, subject, nowMs)) {
             counters.droppedMessages.incrementAndGet();
         }
         countPending();
     }
 
-    /** See {@link SendQueue#dropProposals}. */
-    void dropProposals() {
-        queue.dropProposals();
+    /** The peer no longer waits for an answer. */
+    void dropAnswer(Message.CallGone gone) {
+        held.remove(gone, true);
     }
 
     /**
@@ -114,6 +160,9 @@ final class Peer {
         cell = cellName;
         cellId = id;
         own = incarnation;
+        for (HeldCalls.Call call = held.take(this::hasRoomFor); call != null; call = held.take(this::hasRoomFor)) {
+            enqueue(call, call.encoder().get());
+        }
         handNext();
     }
 
@@ -182,6 +231,11 @@ final class Peer {
         return pieces;
     }
 
+    /** Sets the action that asks for a later {@link #flush}, because held calls may fit now. */
+    void whenRoom(Runnable action) {
+        whenRoom = action;
+    }
+
     /** Sets the action to run after a failed write. */
     void whenUnwritten(Runnable action) {
         whenUnwritten = action;
@@ -234,11 +288,14 @@ final class Peer {
             log.reached();
             sayIfBack(reachability.written());
             handNext();
+            if (!held.isEmpty()) {
+                whenRoom.run();
+            }
             return;
         }
         counters.failedEnvelopes.incrementAndGet();
         boolean isFirst = gate.failed(bytes, clockMs.getAsLong());
-        counters.droppedMessages.addAndGet(queue.clear());
+        counters.droppedMessages.addAndGet(queue.clear() + held.clear());
         countPending();
         if (isFirst) {
             whenUnwritten.run();

@@ -4,8 +4,8 @@ import io.lockservice.replica.line.Lane;
 
 /**
  * Decides whether a message may be sent to a peer now. Without this, the bus would queue an unlimited amount for a peer
- * that has stopped reading, and open a new connection for each message to a peer that is down. Rejected messages are
- * dropped, because consensus retransmits what matters.
+ * that has stopped reading, and open a new connection for each message to a peer that is down. Calls wait for room in
+ * {@link HeldCalls}. Other rejected messages are dropped, because consensus retransmits what matters.
  *
  * <ul>
  *   <li>At most {@code windowBytes} may be waiting for the connection.
@@ -45,10 +45,7 @@ final class PeerGate {
      * @param lane the more urgent it is, the more of the window the message may use
      */
     boolean admits(long gatheredBytes, long bytes, Lane lane, long nowMs) {
-        if (backoffMs > 0 && (nowMs < closedUntilMs || pendingBytes > 0)) {
-            return false;
-        }
-        if (nowMs - heardMs > SILENT_AFTER_MS && nowMs - handedMs < SILENT_INTERVAL_MS) {
+        if (isShut(nowMs)) {
             return false;
         }
         long aheadBytes = pendingBytes + gatheredBytes;
@@ -58,6 +55,12 @@ final class PeerGate {
             case URGENT -> windowBytes + windowBytes / 4;
         };
         return aheadBytes == 0 || aheadBytes + bytes <= roomBytes;
+    }
+
+    /** Whether nothing may be sent now, because a write has failed or the peer is silent. */
+    boolean isShut(long nowMs) {
+        return (backoffMs > 0 && (nowMs < closedUntilMs || pendingBytes > 0))
+                || (nowMs - heardMs > SILENT_AFTER_MS && nowMs - handedMs < SILENT_INTERVAL_MS);
     }
 
     /** An envelope was passed to the bus. Exactly one call of {@link #written} or {@link #failed} must follow. */

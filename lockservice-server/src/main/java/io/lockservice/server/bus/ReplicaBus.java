@@ -1,7 +1,7 @@
 package io.lockservice.server.bus;
 
+import static io.lockservice.settings.Setting.BUS_SEND_BUFFER_BYTES;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
-import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
 import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.log.Configuration;
@@ -11,13 +11,13 @@ import io.lockservice.replica.CellIdentity.Sender;
 import io.lockservice.replica.CellIdentity.Verdict;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.MessageCodec;
-import io.lockservice.replica.line.Lane;
 import io.lockservice.replica.line.Pieces;
 import io.lockservice.server.bus.PeerAddresses.Address;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.driver.PeerLink;
+import io.lockservice.server.sockets.AcceptedSockets;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.text.HostPort;
 import io.lockservice.wire.Version;
@@ -84,6 +84,7 @@ public final class ReplicaBus implements PeerLink {
     private int encodedVersion;
     private byte[] encodedBytes = new byte[0];
     private final WireWriter scratch = new WireWriter();
+    private boolean isFlushPlanned;
 
     private ReplicaBus(
             CellConfig config,
@@ -129,7 +130,11 @@ public final class ReplicaBus implements PeerLink {
         return BusVertx.open(
                         self,
                         nodes,
-                        new BusTransport(self.bus(), tls, config.settings().get(PAXOS_LEASE_MS)))
+                        new BusTransport(
+                                self.bus(),
+                                tls,
+                                config.settings().getInt(BUS_SEND_BUFFER_BYTES),
+                                AcceptedSockets.OF_PROCESS))
                 .onSuccess(vertx -> {
                     if (tls != null) {
                         tls.watch(vertx);
@@ -174,19 +179,16 @@ public final class ReplicaBus implements PeerLink {
     }
 
     /**
-     * Queues {@code message} for {@code peer} until {@link #flush}. Drops it if the peer's window is full, if the peer
-     * is unreachable or not in the cell, or if its version does not know the message.
+     * Queues {@code message} for {@code peer} until {@link #flush}. Drops it if the peer is unreachable or not in the cell, or if its
+     * version does not know the message. If the peer's window is full, only {@link HeldCalls} wait.
      */
     @Override
     public void send(int peer, Message message) {
         checkEventLoop();
         @Nullable Peer to = peers.get(peer);
         if (to != null && !closed && isUnderstood(to, message)) {
-            if (message.outdatesProposals()) {
-                to.dropProposals();
-            }
-            byte[] bytes = encoded(message, Math.min(to.version(), Version.CURRENT));
-            to.send(bytes, Lane.of(message, bytes.length), message.subject());
+            int version = Math.min(to.version(), Version.CURRENT);
+            to.send(message, () -> encoded(message, version));
         }
     }
 
@@ -215,13 +217,24 @@ public final class ReplicaBus implements PeerLink {
     @Override
     public void flush() {
         checkEventLoop();
-        encodedMessage = null;
-        encodedBytes = new byte[0];
         if (!closed) {
             long nowMs = monotonicMs();
             peers.forEach((id, peer) -> {
                 at(id, where -> where.tick(peer.heardMs(), nowMs));
                 peer.flush(cell, cellId, incarnation);
+            });
+        }
+        encodedMessage = null;
+        encodedBytes = new byte[0];
+    }
+
+    /** Uses a timer, so that the replica gets its turn while a fast line takes one window after the other. */
+    private void flushSoon() {
+        if (!isFlushPlanned && !closed) {
+            isFlushPlanned = true;
+            vertx.setTimer(1, due -> {
+                isFlushPlanned = false;
+                flush();
             });
         }
     }
@@ -315,6 +328,7 @@ public final class ReplicaBus implements PeerLink {
         MessageProducer<byte[]> producer = vertx.eventBus().sender(new Addresses(cell).of(peerId), options);
         Peer peer = new Peer(replicaId, peerId, windowBytes, ReplicaBus::monotonicMs, producer::write);
         peer.whenUnwritten(() -> at(peerId, where -> where.failed(monotonicMs())));
+        peer.whenRoom(this::flushSoon);
         return peer;
     }
 
@@ -363,6 +377,11 @@ public final class ReplicaBus implements PeerLink {
             if (here != null) {
                 Address address = new Address(here.host(), here.bus());
                 at(sender.replica(), where -> where.told(address, monotonicMs()));
+            }
+            for (Message message : messages) {
+                if (message instanceof Message.CallGone gone) {
+                    peer.dropAnswer(gone);
+                }
             }
             receiver.received(
                     sender.replica(), sender.dataIncarnation(), envelope.version(), joined(messages, peer.pieces()));

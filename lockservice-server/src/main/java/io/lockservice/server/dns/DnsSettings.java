@@ -24,5 +24,11 @@ public record DnsSettings(String cell, String host, int port, Settings values, L
     public record Limits(int repliesPerSecond, int shortRepliesPerSecond, int maxConnections, long idleTimeoutMs) {
         /** The default limits. */
         public static final Limits DEFAULT = new Limits(1_000, 10_000, 1_000, 10_000);
+
+        /** These limits with no more than {@code connections}. */
+        public Limits withAtMost(int connections) {
+            return new Limits(
+                    repliesPerSecond, shortRepliesPerSecond, Math.min(maxConnections, connections), idleTimeoutMs);
+        }
     }
 }

@@ -245,7 +245,7 @@ public final class ZooKeeperPort {
                     caller,
                     new Disconnect(
                             Reason.CONNECTIONS,
-                            "this replica has too many connections, or this caller has its share of them; raise http.maxConnections and the heap (-Xmx)"));
+                            "this replica has too many connections, or this caller has its share of them; raise http.maxConnections and the heap (-Xmx), and check the limit on open files"));
             socket.close();
             return;
         }

@@ -19,6 +19,7 @@ import io.lockservice.replica.Message;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
+import io.lockservice.server.sockets.AcceptedSockets;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -218,7 +219,8 @@ class ReplicaBusTest {
     void refusesToListenOnAPortThatItsTransportDoesNotGuard() {
         Member self = cell.config().replicas().get(0);
         StaticClusterManager nodes = new StaticClusterManager(new Addresses(Buses.CELL), Addresses.node(self.id()));
-        Future<?> opened = BusVertx.open(self, nodes, new BusTransport(self.bus() + 1, null, 1_000));
+        Future<?> opened =
+                BusVertx.open(self, nodes, new BusTransport(self.bus() + 1, null, 0, AcceptedSockets.OF_PROCESS));
 
         Throwable refusal = Waiting.result(opened.transform(result -> Future.succeededFuture(result.cause())));
         assertInstanceOf(BusException.class, refusal);

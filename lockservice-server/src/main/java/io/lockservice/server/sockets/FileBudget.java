@@ -1,0 +1,51 @@
+package io.lockservice.server.sockets;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+
+/** The division of the files that a process may open. A replica stops if its journal cannot open one, so clients never get them all. */
+public record FileBudget(int files) {
+    /** Java has raised the soft limit to the hard one by now. */
+    public static final FileBudget OF_PROCESS = new FileBudget(limitOfProcess());
+
+    private static final int LEAST_OWN_FILES = 256;
+    private static final int MOST_CHECK_FILES = 2_400;
+    private static final int MOST_DNS_FILES = 1_000;
+
+    private static int limitOfProcess() {
+        long limit = ModuleLayer.boot().findModule("jdk.management").isPresent()
+                        && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : 0;
+        return limit <= 0 ? Integer.MAX_VALUE : (int) Math.min(limit, Integer.MAX_VALUE);
+    }
+
+    /** For the journal, checkpoints, the bus and Java itself. */
+    private int ownFiles() {
+        return Math.min(files / 2, Math.max(LEAST_OWN_FILES, files / 32));
+    }
+
+    private int checkFiles() {
+        return Math.min(MOST_CHECK_FILES, files / 8);
+    }
+
+    /** For health checks. The rest of their files is for their reserve and their lookups. */
+    public int checkConnections() {
+        return checkFiles() * 5 / 6;
+    }
+
+    /** For all that the ports for clients have accepted, see {@link AcceptedSockets}. */
+    int sockets() {
+        return files - ownFiles() - checkFiles();
+    }
+
+    /** The part of the sockets that DNS may use. */
+    public int dnsConnections() {
+        return Math.min(MOST_DNS_FILES, sockets() / 16);
+    }
+
+    /** For HTTP, channels and ZooKeeper's ports. The other sockets are for their reserve, for handshakes and for refusals. */
+    public int connections() {
+        return (sockets() - dnsConnections()) / 6 * 5;
+    }
+}
