@@ -62,6 +62,11 @@ public final class FairLimiter {
         return common.used + reserve.used;
     }
 
+    /** What a known tenant has. */
+    public long usedBy(Tenant tenant) {
+        return common.byTenant.getOrDefault(tenant, 0L) + reserve.byTenant.getOrDefault(tenant, 0L);
+    }
+
     /** What each tenant has, and all together, as uses of {@code quota}. Only what {@code principal} has, unless that is null. */
     public List<Use> uses(String quota, @Nullable String principal) {
         Map<Tenant, Long> all = new HashMap<>(common.byTenant);

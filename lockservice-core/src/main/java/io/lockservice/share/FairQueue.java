@@ -1,6 +1,8 @@
 package io.lockservice.share;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,12 @@ public final class FairQueue<T> {
             this.end = line.end;
         }
 
+        /** Takes a waiting item out of the queue, and counts it as served. */
+        public void serve() {
+            progress += (double) size / busyLines;
+            leave();
+        }
+
         /** Takes the item out of the queue, if it is still there. */
         public void leave() {
             if (inOrder.remove(this) && --line.items == 0) {
@@ -73,9 +81,15 @@ public final class FairQueue<T> {
             return null;
         }
         Turn first = inOrder.first();
-        progress += (double) first.size / busyLines;
-        first.leave();
+        first.serve();
         return first.item;
+    }
+
+    /** A new list of the items in their order, for a caller that has to pass over some. */
+    public List<T> items() {
+        List<T> items = new ArrayList<>(inOrder.size());
+        inOrder.forEach(turn -> items.add(turn.item));
+        return items;
     }
 
     /** Whether no item waits. */

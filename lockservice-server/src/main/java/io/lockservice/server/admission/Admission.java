@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  * What the callers of all ports of one replica share. A port gets a {@link Caller} for each connection here.
  *
  * <p>{@link RateLimiter} counts the requests of each principal. A {@link FairLimiter} for each {@link Limit} divides connections, watches and
- * the memory of requests among the tenants. {@link ReplyMemory} counts the replies that clients have not read. The limits of calls in flight
+ * the memory of requests among the tenants. {@link ReplyQueue} lets large replies wait for their memory. The limits of calls in flight
  * and of stored data are not here: the core's gateway and the replicated state apply them.
  */
 public final class Admission {
     final ReplicaCalls calls;
     final Audit audit;
     final RateLimiter rates;
-    final ReplyMemory replies;
+    final ReplyQueue replies;
     final RefusalLog refusals;
     private final Authenticator authenticator;
     private final AnonymousCallers anonymous;
@@ -65,7 +65,7 @@ public final class Admission {
             limiters.put(each, new FairLimiter(each.size(settings, heap), tenant -> refusals.reached(each, tenant)));
         }
         this.replies =
-                new ReplyMemory(limiter(Limit.REPLY_BYTES), tenant -> refusals.reached(Limit.REPLY_BYTES, tenant));
+                new ReplyQueue(limiter(Limit.REPLY_BYTES), tenant -> refusals.reached(Limit.REPLY_BYTES, tenant));
     }
 
     /** Reads the leader's view of the cell in the replica's own name. No share of a caller counts this, so the port must limit how often it asks. */
@@ -113,11 +113,6 @@ public final class Admission {
     /** The size of {@code limit}, without its reserve. */
     public long size(Limit limit) {
         return limiter(limit).limit();
-    }
-
-    /** The sum of all replies that {@link ReplyMemory} has counted since the start. */
-    public long replyBytesSoFar() {
-        return replies.bytesSoFar();
     }
 
     /** The limiter for the health checks. They have their own thread, so each use must hold its monitor. */

@@ -49,6 +49,7 @@ public final class Caller {
     private @Nullable String ownSession;
 
     private @Nullable String lastUserAgent;
+    private ReplyQueue.@Nullable Reader replies;
 
     Caller(Admission admission, @Nullable Identity identity, String address, Tenant connection) {
         this.admission = admission;
@@ -146,14 +147,12 @@ public final class Caller {
         }
     }
 
-    /** Whether the reply to a read fits into the tenant's share now. */
-    public boolean hasRoomForReply(long bytes) {
-        return admission.replies.hasRoomFor(tenant, bytes);
-    }
-
-    /** Counts what waits for the client. {@code cutOff} closes its connection and drops that. */
-    public ReplyMemory.Reader replyReader(Runnable cutOff) {
-        return admission.replies.reader(tenant, cutOff);
+    /** The replies to this caller. */
+    public ReplyQueue.Reader replies() {
+        if (replies == null) {
+            replies = admission.replies.reader(tenant);
+        }
+        return replies;
     }
 
     // The replica

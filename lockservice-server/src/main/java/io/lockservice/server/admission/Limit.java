@@ -44,8 +44,8 @@ public enum Limit {
     /** Keep-alives have memory of their own, so that no session expires because of other requests. */
     CHANNEL_KEEP_ALIVE_BYTES("channelKeepAliveBytes", "this replica has too many open keep-alives for its heap"),
 
-    /** Replies that clients have not received yet, see {@link ReplyMemory}. */
-    REPLY_BYTES("replyBytes", "too many large replies wait for clients that do not read them"),
+    /** Replies that clients have not received yet, see {@link ReplyQueue}. */
+    REPLY_BYTES("replyBytes", "more large replies are due than the replica can send and its clients take"),
 
     /** The connections of health checks. Silent instances keep theirs until the timeout. */
     CHECK_CONNECTIONS(

@@ -1,8 +1,10 @@
 package io.lockservice.server.driver;
 
 import io.lockservice.check.Check;
+import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.share.FairQueue;
 import io.lockservice.share.Tenant;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.Executor;
@@ -55,6 +57,17 @@ public final class LoopThrottler {
     public static void afterSockets(Runnable task) {
         ContextInternal loop = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         var unused = loop.nettyEventLoop().schedule(() -> loop.dispatch(task), 0, TimeUnit.NANOSECONDS);
+    }
+
+    /** Runs a task on {@code loop} after the delay, which may be 0, once the sockets of all clients have tried their writes. */
+    public static void afterWrites(Context loop, long delayMs, Runnable task) {
+        Runnable await = () ->
+                ClientSockets.awaitTurn(loop.owner()).onComplete(written -> loop.runOnContext(here -> task.run()));
+        if (delayMs == 0 && loop instanceof ContextInternal own) {
+            var unused = own.nettyEventLoop().schedule(await, 0, TimeUnit.NANOSECONDS);
+        } else {
+            loop.owner().setTimer(Math.max(1, delayMs), due -> await.run());
+        }
     }
 
     /**

@@ -132,7 +132,7 @@ public final class HttpApi {
                 values.getInt(FILES_MAX_CONTENT_BYTES),
                 metrics,
                 new TraceLog(System::nanoTime, line -> LOG.log(Level.INFO, line)),
-                new InFlightRequests(admission::replyBytesSoFar));
+                new InFlightRequests());
         this.channels = new Channels(
                 channelSettings,
                 timeouts.bodyMs(),

@@ -5,8 +5,11 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.ReplyQueue;
+import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +80,13 @@ final class ConnectionWaits {
         if (leave != null) {
             wait.giveUp = leave;
         }
+    }
+
+    /** A claim on room for the connection's replies. {@code onTurn} runs after each wait for it. */
+    ReplyQueue.Claim replyClaim(Runnable onTurn) {
+        Context loop = port.vertx().getOrCreateContext();
+        return caller.replies()
+                .claim((ms, task) -> LoopThrottler.afterWrites(loop, ms, task), () -> guard.accept(onTurn));
     }
 
     void after(long delayMs, Runnable next) {

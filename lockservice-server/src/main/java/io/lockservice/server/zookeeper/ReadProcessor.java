@@ -10,6 +10,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
+import io.lockservice.server.admission.ReplyQueue;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
@@ -62,6 +63,7 @@ final class ReadProcessor {
     private final RequestPipeline client;
     private final String session;
     private final WatchManager.Watcher watcher;
+    private final ReplyQueue.Claim replyRoom;
 
     /** The progress of a request that takes several turns of the event loop. */
     private int done;
@@ -79,15 +81,19 @@ final class ReadProcessor {
     /** The most names for which this request has asked for room in vain. */
     private long mostListedNames;
 
-    /** The length of the reply that is being made, and that of the reply for which there was no room. */
+    /** The length of the reply that is being made. */
     private long replyBytes;
-
-    private long wantedBytes;
 
     /** A part of a multi. */
     private record Part(int op, String path, boolean watches) {}
 
-    ReadProcessor(PortContext port, RequestPipeline client, String session, WatchManager.Watcher watcher) {
+    ReadProcessor(
+            PortContext port,
+            RequestPipeline client,
+            String session,
+            WatchManager.Watcher watcher,
+            ReplyQueue.Claim replyRoom) {
+        this.replyRoom = replyRoom;
         this.replica = port.replica();
         this.znodes = port.znodes();
         this.mostParts = port.mostParts();
@@ -102,10 +108,6 @@ final class ReadProcessor {
     @Nullable
     FrameWriter answer(int xid, int op, FrameReader in) {
         wantedNames = 0;
-        if (!caller.hasRoomForReply(wantedBytes)) {
-            return null;
-        }
-        wantedBytes = 0;
         replyBytes = 0;
         FrameWriter out = FrameWriter.reply(xid, ErrorCode.OK);
         try {
@@ -118,6 +120,7 @@ final class ReadProcessor {
         } finally {
             allowedNames = FEW_NAMES;
         }
+        replyRoom.release();
         done = 0;
         after = "";
         mostListedNames = 0;
@@ -156,24 +159,23 @@ final class ReadProcessor {
         }
     }
 
-    /** Writes a result once it fits into the tenant's share of the memory for replies. */
+    /** Writes a result if the {@link ReplyQueue} has room for it. */
     private void write(Consumer<FrameWriter> result, FrameWriter out) {
         if (replyBytes > Integer.MAX_VALUE - RESULT_BYTES * (mostParts + 1L)) {
             throw new ErrorReply(
                     ErrorCode.MARSHALLING_ERROR,
                     Reason.REPLY_SIZE,
                     "the protocol allows no reply of more than 2 GiB; read the list page by page with lockctl ls");
-        } else if (!caller.hasRoomForReply(replyBytes)) {
-            wantedBytes = replyBytes;
+        } else if (replyBytes >= ReplyQueue.SMALL_BYTES && !replyRoom.take(replyBytes)) {
             dropLists();
             throw new Later();
         }
         result.accept(out);
     }
 
-    /** Whether the request waits for memory, after {@link #answer} has returned null. */
+    /** Whether the request waits for the memory of lists, after {@link #answer} has returned null. */
     boolean waitsForMemory() {
-        return wantedBytes > 0 || (mostListedNames > 0 && listedNames == 0);
+        return mostListedNames > 0 && listedNames == 0;
     }
 
     /** The reply of the cell, or null if the node does not exist. */

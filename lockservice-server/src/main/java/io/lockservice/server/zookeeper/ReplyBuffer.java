@@ -2,7 +2,7 @@ package io.lockservice.server.zookeeper;
 
 import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
-import io.lockservice.server.admission.ReplyMemory;
+import io.lockservice.server.admission.ReplyQueue;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.wire.Disconnect;
@@ -29,7 +29,7 @@ final class ReplyBuffer {
     private final PortContext port;
     private final NetSocket socket;
     private final boolean hasTls;
-    private final ReplyMemory.Reader room;
+    private final ReplyQueue.Reader room;
     private final long mostBytes;
     private final Runnable onRoom;
     private final Consumer<Disconnect> onEnd;
@@ -59,7 +59,8 @@ final class ReplyBuffer {
         this.hasTls = hasTls;
         this.onRoom = onRoom;
         this.onEnd = onEnd;
-        this.room = caller.replyReader(this::cutOff);
+        this.room = caller.replies();
+        room.onCutOff(this::cutOff);
         this.mostBytes = Math.min(MOST_BYTES, port.mostUnreadBytes());
     }
 
@@ -148,10 +149,12 @@ final class ReplyBuffer {
 
     private void write(Buffer frames, Runnable next) {
         int length = frames.length() + WRITE_BYTES;
-        // A write says only when it is complete, so a long one would hide the progress of a slow client.
         int at = 0;
-        for (; frames.length() - at > FULL_BYTES; at += FULL_BYTES) {
-            socket.write(frames.slice(at, at + FULL_BYTES)).onSuccess(written -> progressNanos = System.nanoTime());
+        for (; frames.length() - at > ReplyQueue.PART_BYTES; at += ReplyQueue.PART_BYTES) {
+            socket.write(frames.slice(at, at + ReplyQueue.PART_BYTES)).onSuccess(written -> {
+                progressNanos = System.nanoTime();
+                room.sent(0);
+            });
         }
         socket.write(at == 0 ? frames : frames.slice(at, frames.length())).onSuccess(written -> {
             boolean wasFull = isFull();

@@ -6,6 +6,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.ReplyQueue;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.auth.Logins;
 import io.lockservice.server.zookeeper.wire.Disconnect;
@@ -98,6 +99,7 @@ final class RequestPipeline {
     private final LoginProcessor logins;
     private final WatchManager.Watcher watcher;
     private final ReadProcessor reads;
+    private final ReplyQueue.Claim replyRoom;
     private final WritePipeline writes;
     private final ClientConnection in;
     private final Deque<PendingRequest> waiting = new ArrayDeque<>(2);
@@ -137,7 +139,8 @@ final class RequestPipeline {
                 waits, opened, () -> port.replica().status().role().equals("leader"), System::nanoTime, this::advance);
         logins = new LoginProcessor(port, waits, caller, in.log());
         watcher = port.watches().new Watcher(this);
-        reads = new ReadProcessor(port, this, session, watcher);
+        replyRoom = waits.replyClaim(this::resume);
+        reads = new ReadProcessor(port, this, session, watcher, replyRoom);
         writes = new WritePipeline(
                 waits, caller, in.log(), opened, lease.timeoutMs(), port.mostFrameBytes(), this::advance);
     }
@@ -306,7 +309,10 @@ final class RequestPipeline {
             return false;
         }
         FrameWriter reply = isOver ? null : reads.answer(call.xid(), call.op(), call.body());
-        if (reply == null) {
+        if (replyRoom.isWaiting()) {
+            isHeld = true;
+            return false;
+        } else if (reply == null) {
             return (isOver || reads.wantedNames() == 0)
                     ? tryLater(reads.waitsForMemory() ? MEMORY_RETRY_MS : RETRY_MS)
                     : awaitTurn();
@@ -386,6 +392,7 @@ final class RequestPipeline {
         watcher.close();
         logins.close();
         writes.close();
+        replyRoom.release();
         reads.dropLists();
         port.stats().countOutstanding(-stats.queued());
         if (waiting.stream().anyMatch(call -> call.op() == OpCode.CLOSE)) {

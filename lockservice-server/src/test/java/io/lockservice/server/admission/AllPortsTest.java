@@ -236,7 +236,7 @@ final class AllPortsTest {
     void unreadRepliesTakeOnlyTheirTenantsShare(Port port) throws Exception {
         // The buffers of the sockets take an unknown number of replies first.
         List<PortClient> deaf = new ArrayList<>();
-        while (deaf.size() < 5) {
+        while (deaf.size() < 12) {
             deaf.add(connect(port, greedy));
         }
         await("the share is used up", () -> {

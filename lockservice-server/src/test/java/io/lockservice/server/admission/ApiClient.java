@@ -11,11 +11,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The requests of the HTTP API, on a plain connection or on a channel. */
 abstract class ApiClient implements PortClient {
+    final List<String> headers = new ArrayList<>();
+
+    /** Adds a header to all further requests. */
+    ApiClient with(String header) {
+        headers.add(header);
+        return this;
+    }
+
     abstract PortClient send(String method, String target, String body) throws IOException;
 
     static String file(String path) {
@@ -74,8 +84,8 @@ abstract class ApiClient implements PortClient {
         }
 
         private void write(String method, String target, int length, String start) throws IOException {
-            String head =
-                    method + " " + target + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + length + "\r\n\r\n";
+            String head = method + " " + target + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + length
+                    + headers.stream().map(each -> "\r\n" + each).collect(Collectors.joining()) + "\r\n\r\n";
             socket.getOutputStream().write((head + start).getBytes(StandardCharsets.US_ASCII));
         }
 
@@ -106,6 +116,16 @@ abstract class ApiClient implements PortClient {
             }
             body = new String(in.readNBytes(length), StandardCharsets.UTF_8);
             return Outcome.ofHttp(status, body);
+        }
+
+        /** The next event of a stream that is no comment. */
+        String event() throws IOException {
+            StringBuilder text = new StringBuilder();
+            while (text.indexOf("\n\n") < 0) {
+                text.append(new String(in.readNBytes(Integer.parseInt(line(), 16)), StandardCharsets.UTF_8));
+                line();
+            }
+            return text.charAt(0) == ':' ? event() : text.toString();
         }
 
         /** The body of the last reply. */
@@ -143,7 +163,7 @@ abstract class ApiClient implements PortClient {
 
         @Override
         PortClient send(String method, String target, String body) {
-            lastId = channel.begin(method, target, body.isEmpty() ? null : body);
+            lastId = channel.begin(method, target, body.isEmpty() ? null : body, headers.toArray(String[]::new));
             return this;
         }
 

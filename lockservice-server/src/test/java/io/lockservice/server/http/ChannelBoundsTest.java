@@ -1,6 +1,7 @@
 package io.lockservice.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Content;
@@ -61,7 +62,7 @@ final class ChannelBoundsTest {
     }
 
     private long read() {
-        return channel.begin("GET", "/v1/files/ls/local/x", null);
+        return channel.begin("GET", "/v1/files/ls/local/x", null, "Lockservice-Timeout-Ms: 60000");
     }
 
     @Test
@@ -124,17 +125,41 @@ final class ChannelBoundsTest {
             asked.add(replica.next());
         }
         Reply.Node large = new Reply.Node(
-                ResourceTest.file("/ls/paris/x", 4 * CONTENT_BYTES), new Content(new byte[4 * CONTENT_BYTES]));
-        asked.forEach(each -> each.answer().accept(ScriptedReplica.answer(large)));
-        Waiting.until("all reads end", () -> ended("read", "2xx") + ended("read", "5xx") >= reads.size());
+                ResourceTest.file("/ls/paris/x", 20 * CONTENT_BYTES), new Content(new byte[20 * CONTENT_BYTES]));
+        replica.answer(call -> call.request() instanceof Request.KeepAlive ? KEPT : large);
+        server.onLoop(() -> asked.forEach(each -> each.answer().accept(ScriptedReplica.answer(large))));
+        channel.keepAlive("s1");
+        assertEquals(1, ended("read", "2xx"));
+        assertEquals(5, replica.calls());
+
         channel.giveBack();
-        List<ChannelClient.Reply> replies = channel.replies(reads);
-        List<String> outcomes =
-                replies.stream().map(ChannelClient.Reply::outcome).toList();
-        assertEquals(List.of("200", "503 overloaded", "503 overloaded", "503 overloaded"), outcomes);
-        assertEquals(
-                List.of(true, false, false, false),
-                replies.stream().map(each -> each.headers().containsKey("ETag")).toList());
+        channel.replies(reads).forEach(reply -> assertEquals("200", reply.outcome()));
+        assertEquals(8, replica.calls(), "three answers were dropped, and read again");
+    }
+
+    @Test
+    void onlyALargeReadWaitsAndIsRefusedAtItsTimeout() {
+        try (HttpApiFixture usual = new HttpApiFixture();
+                ChannelClient slow = new ChannelClient(usual.url())) {
+            usual.replica.answer(
+                    call -> new Reply.Node(ResourceTest.file("/ls/paris/x", 1 << 20), new Content(new byte[1 << 20])));
+            String file = "/v1/files/ls/local/x";
+            String tag = slow.get(file).headers().getString("ETag");
+            slow.keepWindow();
+            slow.begin("GET", file, null);
+            long late = slow.begin("GET", file, null, "Lockservice-Timeout-Ms: 50");
+            long unchanged = slow.begin("GET", file, null, "Lockservice-Timeout-Ms: 1", "If-None-Match: " + tag);
+            Waiting.until(
+                    "a read is refused",
+                    () -> usual.metric("lockservice_http_requests_seconds_count", "kind=\"read\"", "status=\"5xx\"")
+                            > 0);
+            slow.giveBack();
+
+            ChannelClient.Reply refused = slow.reply(late);
+            assertEquals("503 overloaded", refused.outcome());
+            assertFalse(refused.headers().containsKey("ETag"));
+            assertEquals(304, slow.reply(unchanged).status());
+        }
     }
 
     /** The replica returns no credit while replies wait for the client, so the client's window runs out. */

@@ -13,7 +13,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
-import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.channel.ChannelClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -147,10 +147,10 @@ final class EventsResourceTest extends ResourceTest {
         }
 
         server.onLoop(() -> {
-            Caller slow = server.admission().connect("127.0.0.1", "slow");
-            while (server.everybody().hasRoomForReply(2_000_000)) {
-                slow.replyReader(() -> {}).waits(100_000);
+            for (long free = server.admission().size(Limit.REPLY_BYTES); free > 2_000_000; free -= 100_000) {
+                server.admission().connect("127.0.0.1", "slow").replies().waits(100_000);
             }
+            replica.answer(call -> new Reply.EventPage(List.of(events), EventPosition.after(43), true));
             reads.forEach(read -> answer(read, 43, true, events));
         });
 

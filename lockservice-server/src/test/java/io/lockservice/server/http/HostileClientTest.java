@@ -150,7 +150,7 @@ final class HostileClientTest {
         server.replica.answer(call -> new Reply.Node(ResourceTest.file("/ls/paris/a", content.length()), content));
         List<Wire> asking = new ArrayList<>();
         for (int i = 0; i < 15; i++) {
-            asking.add(server.connect().send(get(FILE)));
+            asking.add(server.connect().send(Wire.request("GET", FILE, new byte[0], "Lockservice-Timeout-Ms: 1")));
             server.replica.next();
         }
         assertEquals(503, asking.get(14).read().status(), "240 MiB exceed the limit for waiting replies");

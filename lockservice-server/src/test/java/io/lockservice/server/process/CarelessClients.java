@@ -127,7 +127,7 @@ final class CarelessClients {
 
     /**
      * Sends a transaction beside those of the other threads, but repeats it in turn. The replica has room for only one of these replies,
-     * and disconnects the other readers. On a busy machine, a thread that retries among 15 others can lose for minutes.
+     * and the others wait. On a busy machine, a thread that retries among 15 others can time out again and again.
      */
     private Answer askForLargeReply(@Nullable String session, String transaction) throws Exception {
         byte[] body = transaction.getBytes(StandardCharsets.UTF_8);

@@ -15,6 +15,7 @@ import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.ServerWebSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,10 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Channel implements WebSocketConnection.Listener {
     private static final System.Logger LOG = System.getLogger(Channel.class.getName());
-
-    private static final Problem UNREAD = new Problem(
-            ProblemCode.OVERLOADED,
-            "this client has too many unread replies; nothing was done, read them and try again");
 
     /** If the request for a new session has waited this long for its turn, this replica hardly keeps up with those that it has. */
     private static final long BEHIND_NANOS = 500_000_000;
@@ -296,13 +293,7 @@ final class Channel implements WebSocketConnection.Listener {
 
     // Replies
 
-    /** Why the reply to a read is refused, or null. */
-    @Nullable
-    Problem refusalOf(RequestTransport.Body body) {
-        return fits(body) ? null : UNREAD;
-    }
-
-    /** Sends a reply. If it is large and too many wait already, closes the channel; the client has to retry to learn the outcome. */
+    /** Sends a reply. If the outcome of a write is large and too many wait already, closes the channel; the client has to retry. */
     void reply(ChannelRequest request, int status, ReplyHeaders headers, RequestTransport.@Nullable Body body) {
         if (inFlight.remove(request.id()) != request) {
             return;
@@ -310,7 +301,7 @@ final class Channel implements WebSocketConnection.Listener {
         ended(request);
         if (request.isKeepAlive()) {
             ReplyText.write(request.id(), status, headers, body, connection::send);
-        } else if (fits(body)) {
+        } else if (request.method().equals(HttpMethod.GET) || fits(body)) {
             ReplyText.write(request.id(), status, headers, body, replies::send);
         } else {
             refused("the client returns no credit for its replies; send {\"credit\":<bytes>} after reading them");

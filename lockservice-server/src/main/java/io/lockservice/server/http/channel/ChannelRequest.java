@@ -174,11 +174,6 @@ final class ChannelRequest implements RequestTransport {
     }
 
     @Override
-    public @Nullable Problem refusalOf(Body body) {
-        return channel.refusalOf(body);
-    }
-
-    @Override
     public void reply(int status, @Nullable Body body) {
         if (!over) {
             over = true;

@@ -43,6 +43,7 @@ final class SendWindow {
             return false;
         }
         inFlightBytes -= bytes;
+        connection.unread().sent(0);
         for (byte[] next = waiting.peek();
                 next != null && inFlightBytes + next.length <= windowBytes;
                 next = waiting.peek()) {

@@ -2,7 +2,7 @@ package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
-import io.lockservice.server.admission.ReplyMemory;
+import io.lockservice.server.admission.ReplyQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -83,7 +83,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     private final Runnable flush = this::flush;
     private final Handler<WebSocketFrame> received = this::received;
     private final Promise<Void> closed = Promise.promise();
-    private final ReplyMemory.Reader unread;
+    private final ReplyQueue.Reader unread;
 
     /** The bytes sent since the last flush, and how many of them are counted in {@link #unread}. */
     private long unflushedBytes;
@@ -101,7 +101,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
         // Keeps the event loop's own context, not the copy that Vert.x made for the request that opened the channel.
         this.vertx = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         this.listener = listener;
-        this.unread = caller.replyReader(this::dropSlowClient);
+        this.unread = caller.replies();
+        unread.onCutOff(this::dropSlowClient);
         this.nanoClock = nanoClock;
         this.heardNanos = nanoClock.getAsLong();
         ChannelHandlerContext before = ((WebSocketInternal) socket).channelHandlerContext();
@@ -200,7 +201,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
             netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(taken -> resume());
         }
         unflushedBytes += message.length;
-        if (unflushedBytes >= ReplyMemory.SMALL_BYTES) {
+        if (unflushedBytes >= ReplyQueue.SMALL_BYTES) {
             long more = unflushedBytes - countedBytes;
             countedBytes = unflushedBytes;
             unread.waits(more);
@@ -208,7 +209,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Counts the replies that wait for this client. */
-    ReplyMemory.Reader unread() {
+    ReplyQueue.Reader unread() {
         return unread;
     }
 

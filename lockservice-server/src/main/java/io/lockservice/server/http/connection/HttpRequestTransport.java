@@ -6,7 +6,7 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
-import io.lockservice.server.admission.ReplyMemory;
+import io.lockservice.server.admission.ReplyQueue;
 import io.lockservice.server.http.request.Numbers;
 import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.ReplyStream;
@@ -21,6 +21,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.AsyncFile;
 import io.vertx.core.file.OpenOptions;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -263,20 +264,37 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
     /** Counts what {@code write} sends until the client has received it. A client may also send many requests before it reads. */
     private void counted(int bytes, Supplier<Future<Void>> write) {
-        if (bytes < ReplyMemory.SMALL_BYTES && !response.writeQueueFull()) {
+        if (bytes < ReplyQueue.SMALL_BYTES && !response.writeQueueFull()) {
             Future<Void> unused = write.get();
             return;
         }
-        ReplyMemory.Reader reader = caller.replyReader(this::cutOff);
+        ReplyQueue.Reader reader = caller.replies();
+        // The reader lives as long as the connection, so its action must not keep this request.
+        HttpConnection connection = request.connection();
+        reader.onCutOff(() -> close(connection));
         reader.waits(HEAD_BYTES + bytes);
-        write.get().onComplete(done -> reader.gone());
+        write.get().onComplete(done -> reader.sent(HEAD_BYTES + bytes));
+    }
+
+    /** Returns the last part, see {@link ReplyQueue#PART_BYTES}. */
+    private Buffer writeFirstParts(Buffer bytes) {
+        int at = 0;
+        for (; bytes.length() - at > ReplyQueue.PART_BYTES; at += ReplyQueue.PART_BYTES) {
+            response.write(bytes.slice(at, at + ReplyQueue.PART_BYTES))
+                    .onSuccess(taken -> caller.replies().sent(0));
+        }
+        return at == 0 ? bytes : bytes.slice(at, bytes.length());
+    }
+
+    @Override
+    public void cutOff() {
+        close(request.connection());
     }
 
     /** To close the connection through Vert.x would first wait until the client has read everything. */
-    @Override
-    public void cutOff() {
+    private static void close(HttpConnection connection) {
         ChannelFuture unused =
-                ((ConnectionBase) request.connection()).channelHandlerContext().close();
+                ((ConnectionBase) connection).channelHandlerContext().close();
     }
 
     private Future<Void> send(int status, @Nullable Body body) {
@@ -306,7 +324,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         // Vert.x does not set this header in the reply to a HEAD.
         response.putHeader(
                 HttpHeaders.CONTENT_LENGTH, Integer.toString(body.bytes().length()));
-        return response.end(body.bytes());
+        return response.end(method().equals(HttpMethod.HEAD) ? body.bytes() : writeFirstParts(body.bytes()));
     }
 
     private void type(String type) {
@@ -398,7 +416,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         @Override
         public void write(Buffer bytes) {
             if (!response.ended() && !response.closed()) {
-                counted(bytes.length(), () -> response.write(bytes));
+                counted(bytes.length(), () -> response.write(writeFirstParts(bytes)));
             }
         }
 

@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * run on the connection's event loop. If one throws, the exception becomes the reply. Not thread-safe.
  */
 public final class EventSource {
-    /** A reply without a list takes as long as this many entries. */
-    private static final long ENTRIES_IN_A_REPLY = 20;
-
     private final Exchange exchange;
     private final RequestTransport transport;
     private final ServerContext server;
@@ -89,12 +86,9 @@ public final class EventSource {
                         answer -> exchange.onEventLoop(() -> answered.accept(answer)));
     }
 
-    /**
-     * The second half: runs {@code next} unless the answer is a refusal, or the credentials of this request have ended. Events may wait for
-     * their turn in the {@link FanOut}.
-     */
+    /** The second half: runs {@code next} unless the answer is a refusal, or the credentials of this request have ended. */
     public void deliver(Request.Read what, Answer answer, Runnable next, BiConsumer<Answer, Problem> failed) {
-        Runnable reply = () -> {
+        exchange.onEventLoop(() -> {
             if (answer.reply() instanceof Reply.Failed refused) {
                 exchange.rememberRefused(what);
                 failed.accept(answer, refused.problem());
@@ -103,13 +97,7 @@ public final class EventSource {
             } else {
                 next.run();
             }
-        };
-        if (answer.reply() instanceof Reply.EventPage page && !page.events().isEmpty()) {
-            FanOut watchers = server.waits().fanOut();
-            exchange.onEventLoop(() -> watchers.add(context, exchange.caller().tenant(), () -> exchange.guard(reply)));
-        } else {
-            exchange.onEventLoop(reply);
-        }
+        });
     }
 
     /** The answer of this replica's present state, if that is newer than its {@code answer} and can tell at once. Else {@code answer}. */
@@ -130,10 +118,11 @@ public final class EventSource {
 
     /** Sends a JSON object ahead of the reply, with the headers added so far. Returns false if the transport cannot do that now. */
     public boolean sendInterim(Answer answer, Buffer object) {
-        if (!transport.hasRoomForInterim(object.length()) || !exchange.caller().hasRoomForReply(object.length())) {
+        if (!transport.hasRoomForInterim(object.length())) {
             return false;
         }
         replies.state(answer);
+        exchange.endTurn();
         transport.interim(new RequestTransport.Body(ReplyWriter.JSON, object));
         return true;
     }
@@ -224,16 +213,6 @@ public final class EventSource {
     public Runnable after(long delayMs, Runnable action) {
         long timer = context.owner().setTimer(delayMs, due -> exchange.guard(action));
         return () -> context.owner().cancelTimer(timer);
-    }
-
-    /**
-     * Sends a reply with a list of about this many entries now or, if many are due, in a later turn of the event loop. The result cancels it, and
-     * is null if it was sent.
-     */
-    public @Nullable Runnable inTurn(int entries, Runnable reply) {
-        return server.waits()
-                .turns(context)
-                .add(exchange.caller().tenant(), ENTRIES_IN_A_REPLY + entries, waited -> exchange.guard(reply));
     }
 
     /** Runs {@code action} every {@code periodMs}. The returned action ends this. */

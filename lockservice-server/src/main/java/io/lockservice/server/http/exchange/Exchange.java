@@ -12,8 +12,10 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.TraceId;
+import io.lockservice.api.codec.ReplySize;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.ReplyQueue;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.request.Accept;
@@ -76,6 +78,14 @@ public final class Exchange {
     private @Nullable Query query;
     private boolean isUncounted;
     private @Nullable InFlightRequest wait;
+    private @Nullable ReplyTurn turn;
+    private final long startNanos = System.nanoTime();
+    private long grantedWaitMs;
+
+    /** Whether the request only reads, so that it can make its reply again. */
+    private boolean isRepeatable;
+
+    private boolean hasWritten;
 
     /** An exchange for the request of {@code transport}. The body may still be arriving. */
     public Exchange(RequestTransport transport, ServerContext server, Route route) {
@@ -86,6 +96,7 @@ public final class Exchange {
         this.traced = TracedRequest.of(transport.method(), loggedPath(), transport.headers(), server.traces());
         this.replies = new ReplyWriter(transport, server, target.path(), traced);
         this.preconditions = Preconditions.of(transport.headers());
+        this.isRepeatable = method().equals(HttpMethod.GET) || method().equals(HttpMethod.HEAD);
     }
 
     /** Runs {@code step}. If it throws, the exception becomes the reply. */
@@ -101,6 +112,9 @@ public final class Exchange {
         }
         if (wait != null) {
             wait.forgetIfOver();
+        }
+        if (turn != null && transport.isOver()) {
+            turn.end();
         }
     }
 
@@ -397,16 +411,19 @@ public final class Exchange {
             throw new ProblemException(InFlightRequest.CREDENTIALS_ENDED);
         }
         boolean onlyReads = what instanceof Request.Transaction transaction && transaction.onlyReads();
-        if (onlyReads) {
-            replies.changesNothing();
-        }
         boolean writes = what instanceof Request.Administer || (what instanceof Request.Write && !onlyReads);
+        hasWritten |= writes;
+        isRepeatable = !hasWritten && (isRepeatable || onlyReads);
+        long timeoutMs = turn == null ? from.timeoutMs() : turn.leftOf(from.timeoutMs());
         long askedNanos = System.nanoTime();
-        Runnable gone = caller().call(
-                        call, from.reason(), transport.orderingKey(), from.timeoutMs(), maxStaleMs, answer -> {
-                            server.answers().answered(what, System.nanoTime() - askedNanos);
-                            onEventLoop(() -> deliver(writes, answer, next));
-                        });
+        Runnable gone = caller().call(call, from.reason(), transport.orderingKey(), timeoutMs, maxStaleMs, answer -> {
+            server.answers().answered(what, System.nanoTime() - askedNanos);
+            onEventLoop(() -> {
+                if (hasWritten || !waitsToReadAgain(what, maxStaleMs, answer, next)) {
+                    deliver(writes, answer, next);
+                }
+            });
+        });
         if (transport.isOver()) {
             return;
         }
@@ -425,6 +442,51 @@ public final class Exchange {
                 traced.left();
             }
         });
+    }
+
+    /** Drops a large answer for which there is no room, before a resource spends time on it. */
+    private boolean waitsToReadAgain(Request what, long maxStaleMs, Answer answer, Consumer<Answer> next) {
+        Reply reply = answer.reply();
+        long bytes = bytesOf(reply);
+        if (bytes < ReplyQueue.SMALL_BYTES && !(what instanceof Request.Transaction)) {
+            return false;
+        }
+        // This replica's state was new enough, and only advances. So the second read needs no leader.
+        boolean isOfOwnState = answer.replica() == server.replicaId()
+                && (reply instanceof Reply.Node
+                        || reply instanceof Reply.Children
+                        || reply instanceof Reply.Descendants);
+        turn().repeatWith(() -> ask(what, isOfOwnState ? Long.MAX_VALUE : maxStaleMs, next));
+        // A file needs no encoding, and its reply may be a short 304.
+        Request read = what instanceof Request.Cached cached ? cached.read() : what;
+        return !(read instanceof Request.ReadFile) && turn().mustWait(bytes);
+    }
+
+    /** About how much of an answer goes to the client. Pages of ACLs only add to a report. */
+    private static long bytesOf(Reply reply) {
+        if (reply instanceof Reply.Cached cached) {
+            return bytesOf(cached.reply());
+        } else if (reply instanceof Reply.Node node) {
+            return node.content() == null ? 0 : node.content().length();
+        } else if (reply instanceof Reply.Transacted all) {
+            return ReplySize.of(all)
+                    + all.results().stream().mapToLong(Exchange::bytesOf).sum();
+        }
+        return reply instanceof Reply.AclPage ? 0 : ReplySize.of(reply);
+    }
+
+    /** The request's wait for room for its reply. {@link #send} uses it for every read. */
+    public ReplyTurn turn() {
+        if (turn == null) {
+            turn = new ReplyTurn(this, transport, startNanos + grantedWaitMs * 1_000_000);
+        }
+        return turn;
+    }
+
+    void endTurn() {
+        if (turn != null) {
+            turn.end();
+        }
     }
 
     /**
@@ -538,6 +600,7 @@ public final class Exchange {
         if (traced != null) {
             traced.waits(grantedMs);
         }
+        grantedWaitMs = grantedMs;
         return grantedMs;
     }
 
@@ -590,13 +653,10 @@ public final class Exchange {
 
     /** Sends a body of any media type. {@code answer} is null if the body is not based on one. */
     public void send(int status, @Nullable Answer answer, String type, Buffer bytes) {
-        RequestTransport.Body reply = new RequestTransport.Body(type, bytes);
-        Problem noRoom = replies.refusalOf(reply);
-        if (noRoom == null) {
-            replies.send(status, answer, reply);
-        } else {
-            transport.dropHeaders();
-            fail(answer, noRoom, null);
+        boolean mayWait = isRepeatable && (turn != null || bytes.length() >= ReplyQueue.SMALL_BYTES);
+        if (!mayWait || !turn().mustWait(bytes.length())) {
+            endTurn();
+            replies.send(status, answer, new RequestTransport.Body(type, bytes));
         }
     }
 

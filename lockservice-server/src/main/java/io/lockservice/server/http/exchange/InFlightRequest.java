@@ -62,6 +62,11 @@ final class InFlightRequest {
     /** Runs {@code action} if the client leaves, or the request ends with its credentials or right. A later call replaces it. */
     void whenGone(Runnable action) {
         gone = action;
+        noticeLeaving();
+    }
+
+    /** From now on the request ends with its client or its credentials. */
+    void noticeLeaving() {
         transport.whenGone(this::leave);
         begin();
     }
@@ -167,6 +172,7 @@ final class InFlightRequest {
 
     private void leave() {
         forget();
+        exchange.endTurn();
         Runnable action = gone;
         gone = null;
         if (action != null) {

@@ -3,12 +3,10 @@ package io.lockservice.server.http.exchange;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the reply of an exchange. Does nothing if the client has disconnected. Not thread-safe. */
@@ -29,7 +27,6 @@ final class ReplyWriter {
     private final boolean showsState;
 
     private final @Nullable TracedRequest traced;
-    private boolean changesNothing;
 
     /** {@code traced} is null if the request does not belong to a trace. */
     ReplyWriter(RequestTransport transport, ServerContext server, String path, @Nullable TracedRequest traced) {
@@ -37,22 +34,6 @@ final class ReplyWriter {
         this.server = server;
         this.showsState = path.startsWith("/v1/") || path.equals("/v1");
         this.traced = traced;
-    }
-
-    /** Says that the request only reads, although it is no GET. */
-    void changesNothing() {
-        changesNothing = true;
-    }
-
-    /** Why a reply cannot be sent, or null. The client of a read can retry, but the outcome of a write must be sent in any case. */
-    @Nullable
-    Problem refusalOf(RequestTransport.Body body) {
-        if (!changesNothing && !transport.method().equals(HttpMethod.GET)) {
-            return null;
-        }
-        return transport.caller().hasRoomForReply(body.bytes().length())
-                ? transport.refusalOf(body)
-                : Limit.REPLY_BYTES.refusal();
     }
 
     void problem(@Nullable Answer answer, Problem problem) {

@@ -100,6 +100,11 @@ public final class Route {
         }
     }
 
+    /** Calls the handler again, for a read that has passed the checks. */
+    void repeat(Exchange exchange) {
+        handler.accept(exchange);
+    }
+
     @Override
     public String toString() {
         return method + " " + path;

@@ -71,7 +71,7 @@ public interface RequestTransport {
     /** Adds a header to the reply. */
     void header(CharSequence name, String value);
 
-    /** Drops the headers that describe the content of a reply, because a refusal takes its place. */
+    /** Drops the headers that describe the content of a reply, because it is not sent now. */
     default void dropHeaders() {}
 
     /** Adds the headers {@link #REVISION}, {@link #EPOCH} and {@link #REPLICA} to the reply. */
@@ -80,11 +80,6 @@ public interface RequestTransport {
     /** Adds the header {@link #CELL_ID} to the reply. */
     default void cellId(String id) {
         header(CELL_ID, id);
-    }
-
-    /** Why the reply to a read cannot be sent now, or null if it can. */
-    default @Nullable Problem refusalOf(Body body) {
-        return null;
     }
 
     /** Sends the reply. Does nothing if {@link #isOver}. */

@@ -22,6 +22,8 @@ info:
       become invalid, a lock request leaves the queue, a stream gets the problem as its last event, and a download is cut off.
     - **Streams** have a comment every 15 s. Without a leader, a new stream ends empty with status `200`, because a browser's
       `EventSource` gives up after any other status.
+    - **Large replies** to reads wait for memory until the request's timeout, and then become `503 overloaded`. While others wait, a
+      client that takes nothing of its replies for 2 s is disconnected.
     - **Browsers**: a write whose `Origin` does not match its `Host` gets `403`.
     - **Limits**: the request line has at most 64 KiB, and all headers 16 KiB. A connection is closed if a body or its first request takes
       over 30 s, or if it is idle for 150 s. A late body gets `503 overloaded`, also on a channel.
@@ -1801,7 +1803,7 @@ paths:
         The replica returns credit in steps of at least an eighth of the window, but not while replies wait for your credit. A keep-alive
         is a `POST` to exactly `/v1/sessions/{session}/keepalive`, without a query. It does not count towards `maxRequests`, and has a
         separate budget of memory. If 4 MiB of replies wait for credit, new requests get `503 overloaded`. A further reply above 16 KiB
-        then becomes `503` for a `GET`, and closes the channel for any other request.
+        to any request but a `GET` then closes the channel.
 
 
         An invalid field gets `400`, and the channel stays open. The replica closes it with 1008 if a message is not a JSON object of at

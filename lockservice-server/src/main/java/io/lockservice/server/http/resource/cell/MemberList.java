@@ -97,8 +97,7 @@ public final class MemberList {
 
         void end() {
             forget();
-            // The waits of all clients end together.
-            source.inTurn(0, () -> reply(exchange, source));
+            exchange.guard(() -> reply(exchange, source));
         }
 
         private void forget() {

@@ -5,6 +5,7 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.Content;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
+import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.check.Check;
@@ -33,15 +34,21 @@ final class EventBatch {
     private final Map<Integer, Content> contents = new HashMap<>();
 
     private long contentBytes;
+    private final long eventBytes;
     private final Reply.@Nullable EventPage page;
     private @Nullable Buffer json;
 
     /** {@code files} gives the content of a version, if the file still has it. Null for a batch without contents. */
     EventBatch(Answer answer, @Nullable Function<Stat, @Nullable Content> files) {
         this.answer = answer;
-        // The contents are taken now, because the files may change while the polls wait for their turn.
         Reply.EventPage read = answer.reply() instanceof Reply.EventPage events ? events : null;
         this.page = read == null || files == null ? read : withContents(read, files);
+        this.eventBytes = page == null ? 0 : ReplySize.of(page);
+    }
+
+    /** About the length of {@link #json}, without the work of writing it. */
+    long bytes() {
+        return json == null ? eventBytes + contentBytes : json.length();
     }
 
     Answer answer() {

@@ -9,6 +9,8 @@ import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.CellIncarnations;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.ReplyTurn;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A long poll for events. Replies once there are events, or when the wait times out. A poll that pushes sends events as interim replies
@@ -41,6 +43,8 @@ final class EventPoll {
     }
 
     void start() {
+        exchange.turn().watches(problem -> fail(null, problem));
+        exchange.turn().repeatWith(this::ask);
         timeIsOver = wishes.waitMs() == 0;
         if (!timeIsOver) {
             // Watch before the first read, so that no event in between is missed.
@@ -63,22 +67,30 @@ final class EventPoll {
 
     private void read() {
         if (cursor.beginsRead()) {
-
-            long maxStaleMs = timeIsOver && wishes.waitMs() > 0 ? Input.Called.LINEARIZABLE : Long.MAX_VALUE;
-            reads.read(source, cursor.next(), wishes.content(), maxStaleMs, this::seen, this::fail);
+            ask();
         }
+    }
+
+    private void ask() {
+        long maxStaleMs = timeIsOver && wishes.waitMs() > 0 ? Input.Called.LINEARIZABLE : Long.MAX_VALUE;
+        reads.read(source, cursor.next(), wishes.content(), maxStaleMs, this::seen, this::fail);
     }
 
     private void seen(EventBatch batch) {
         Answer answer = batch.answer();
         Reply.EventPage page = batch.page();
-        cursor.seen(page);
         boolean hasEvents = !page.events().isEmpty();
+        boolean isDue = hasEvents || (timeIsOver && page.complete());
+        ReplyTurn turn = exchange.turn();
+        if (isDue && (turn.mustWait(batch.bytes()) || turn.mustWait(batch.json().length()))) {
+            return;
+        }
+        cursor.seen(page);
         if (hasEvents && !page.end().equals(page.end().wholeRevision())) {
             fail(answer, tooMany(page.end().revision()));
         } else if (hasEvents && wishes.content() && answer.replica() != source.replicaId()) {
             fail(answer, BEHIND);
-        } else if (hasEvents || (timeIsOver && page.complete())) {
+        } else if (isDue) {
             send(batch);
         } else {
             readOn();
@@ -101,7 +113,7 @@ final class EventPoll {
         }
     }
 
-    private void fail(Answer answer, Problem problem) {
+    private void fail(@Nullable Answer answer, Problem problem) {
         end();
         exchange.fail(answer, problem);
     }

@@ -4,10 +4,12 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.ReplyTurn;
 import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class EventStream {
     private final EventSource source;
     private final EventCursor cursor;
+    private final ReplyTurn turn;
     private @Nullable ReplyStream out;
     private Runnable endWatch = () -> {};
     private Runnable endTimer = () -> {};
@@ -32,9 +35,12 @@ final class EventStream {
     EventStream(Exchange exchange, Request.ReadEvents what) {
         this.source = exchange.events();
         this.cursor = new EventCursor(what);
+        this.turn = exchange.turn();
     }
 
     void start() {
+        turn.watches(problem -> refused(null, problem));
+        turn.repeatWith(this::ask);
         source.whenGone(this::end);
         // Watch before the first read, so that no event in between is missed.
         endWatch = source.watch(cursor.next(), this::happened);
@@ -49,16 +55,19 @@ final class EventStream {
     private void read() {
         boolean isFull = out != null && out.isFull();
         if (!isFull && !gone && cursor.beginsRead()) {
-
-            source.read(cursor.next(), Reply.EventPage.class, this::seen, this::refused);
+            ask();
         }
     }
 
-    private void seen(Answer answer, Reply.EventPage page) {
+    private void ask() {
+        source.read(cursor.next(), Reply.EventPage.class, this::seen, this::refused);
+    }
 
-        if (gone) {
+    private void seen(Answer answer, Reply.EventPage page) {
+        if (gone || (!page.events().isEmpty() && turn.mustWait(ReplySize.of(page)))) {
             return;
         }
+        turn.end();
         ReplyStream to = out == null ? open(answer, page) : out;
         cursor.seen(page);
         if (!page.events().isEmpty()) {
@@ -101,7 +110,7 @@ final class EventStream {
     }
 
     /** Refuses the stream if it has not begun. Otherwise the next events are no longer kept, so the stream ends. */
-    private void refused(Answer answer, Problem problem) {
+    private void refused(@Nullable Answer answer, Problem problem) {
         end();
         source.refuseStream(answer, problem);
     }

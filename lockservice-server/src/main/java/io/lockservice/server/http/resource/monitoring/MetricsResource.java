@@ -1,15 +1,11 @@
 package io.lockservice.server.http.resource.monitoring;
 
 import io.lockservice.api.Name;
-import io.lockservice.api.ProblemException;
-import io.lockservice.server.admission.Limit;
-import io.lockservice.server.admission.ReplyMemory;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.registry.Listing;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** {@code /metrics}, for monitoring. A worker thread writes the text, for one request at a time. */
@@ -34,19 +30,13 @@ public final class MetricsResource {
         Map<Name, Listing> readable = services.read(exchange.caller().principal());
         // Many requests can wait for the worker, so each counts with its reply from the start.
         int bytes = services.bytes(readable) + commonBytes;
-        if (!exchange.caller().hasRoomForReply(bytes)) {
-            throw new ProblemException(Limit.REPLY_BYTES.refusal());
+        if (exchange.turn().mustWait(bytes)) {
+            return;
         }
-        AtomicBoolean isCutOff = new AtomicBoolean();
-        ReplyMemory.Reader reserved = exchange.caller().replyReader(() -> isCutOff.set(true));
-        reserved.waits(bytes);
         Vertx.currentContext()
-                .executeBlocking(() -> isCutOff.get() ? Buffer.buffer() : write(readable, bytes))
+                .executeBlocking(() -> write(readable, bytes))
                 .onComplete(written -> exchange.guard(() -> {
-                    reserved.gone();
-                    if (isCutOff.get()) {
-                        throw new ProblemException(Limit.REPLY_BYTES.refusal());
-                    } else if (written.failed()) {
+                    if (written.failed()) {
                         throw new IllegalStateException("the metrics could not be written", written.cause());
                     }
                     exchange.send(200, null, TYPE, written.result());

@@ -16,7 +16,11 @@ import io.lockservice.server.http.request.EntityTag;
 import io.lockservice.server.http.request.Preconditions;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.history.Moments;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import java.util.ArrayList;
+import java.util.List;
 
 /** {@code /v1/files}: reads and writes whole files, with entity tags. */
 public final class FilesResource {
@@ -54,7 +58,7 @@ public final class FilesResource {
                         "Lockservice-Version-Time",
                         Rfc3339.format(file.version().timeMs()));
             }
-            exchange.send(200, answer, BYTES, Buffer.buffer(file.content().bytes()));
+            exchange.send(200, answer, BYTES, shared(file.content()));
         });
     }
 
@@ -73,7 +77,14 @@ public final class FilesResource {
             return;
         }
         Content content = file.content() == null ? Content.EMPTY : file.content();
-        exchange.send(200, answer, BYTES, Buffer.buffer(content.bytes()));
+        exchange.send(200, answer, BYTES, shared(content));
+    }
+
+    /** Wraps the arrays of a content, so that its readers make no copies in the heap. */
+    private static Buffer shared(Content content) {
+        List<byte[]> pieces = new ArrayList<>(1);
+        content.forEachPiece(pieces::add);
+        return BufferInternal.buffer(Unpooled.wrappedBuffer(pieces.toArray(byte[][]::new)));
     }
 
     public static void write(Exchange exchange) {

@@ -1,6 +1,7 @@
 package io.lockservice.server.http.resource.node;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.LockCreation;
@@ -27,6 +28,12 @@ public final class TransactionsResource {
     private static final List<String> OPERATIONS =
             List.of("write", "delete", "mkdir", "read", "acquire", "release", "create", "update", "expect");
 
+    /** A transaction that writes, and reads this much, gets the room for its result first. It cannot be repeated afterwards. */
+    private static final int LARGE_READ_BYTES = 16 << 10;
+
+    /** The longest escape sequence of JSON. */
+    private static final int MOST_BYTES_PER_BYTE = 6;
+
     private TransactionsResource() {}
 
     public static void transact(Exchange exchange) {
@@ -47,11 +54,43 @@ public final class TransactionsResource {
             if (transaction.needsSession()) {
                 exchange.session().require();
             }
-            Replies.command(exchange, transaction, Reply.Transacted.class, (json, done) -> {
-                json.writeBooleanField("succeeded", done.succeeded());
-                JsonText.objects(json, "results", done.results(), TransactionsResource::result);
-            });
+            execute(exchange, transaction);
         });
+    }
+
+    private static void execute(Exchange exchange, Request.Transaction transaction) {
+        long bytes = transaction.onlyReads()
+                ? 0
+                : Math.max(readBytes(exchange, transaction.then()), readBytes(exchange, transaction.otherwise()));
+        if (bytes >= LARGE_READ_BYTES) {
+            exchange.turn().repeatWith(() -> execute(exchange, transaction));
+            if (exchange.turn().mustWait(MOST_BYTES_PER_BYTE * bytes)) {
+                return;
+            }
+        }
+        Replies.command(exchange, transaction, Reply.Transacted.class, (json, done) -> {
+            json.writeBooleanField("succeeded", done.succeeded());
+            JsonText.objects(json, "results", done.results(), TransactionsResource::result);
+        });
+    }
+
+    /** The length of the files that the operations read, by this replica's state. */
+    private static long readBytes(Exchange exchange, List<Request> operations) {
+        long bytes = 0;
+        for (Request each : operations) {
+            if (each instanceof Request.GetStat read) {
+                ClientCall stat = new ClientCall(
+                        new Request.GetStat(read.name(), false),
+                        exchange.caller().principal(),
+                        null,
+                        null,
+                        null);
+                bytes += exchange.caller().readNow(stat) instanceof Reply.Node node
+                        ? node.stat().length()
+                        : 0;
+            }
+        }
+        return bytes;
     }
 
     private static <T> List<T> all(

@@ -33,6 +33,7 @@ final class ServiceJson {
     private static final int MAX_METADATA = 32;
     private static final int MAX_METADATA_KEY_CHARS = 64;
     private static final int MAX_METADATA_VALUE_CHARS = 256;
+    private static final int INSTANCE_BYTES = 200;
 
     private ServiceJson() {}
 
@@ -129,6 +130,11 @@ final class ServiceJson {
                     }
                     into.put(name, value);
                 });
+    }
+
+    /** About the length of a list from a service of this size. Tags may select few instances, but the search takes its time too. */
+    static long estimate(int instances, ServiceFilter filter) {
+        return (long) instances * (filter.tags().isEmpty() ? INSTANCE_BYTES : INSTANCE_BYTES / 10);
     }
 
     /** The refusal of instances that do not fit into one reply; null if they fit. */

@@ -58,7 +58,7 @@ final class ServiceRead {
      * chosen once the view is up to date.
      */
     void fresh(long maxStaleMs, Supplier<Name> guard, List<Name> shown, Consumer<Answer> reply) {
-        current(maxStaleMs, answer -> whenWhole(shown, () -> permitted(guard.get(), answer, reply)));
+        current(maxStaleMs, answer -> deliver(answer, guard, shown, reply));
     }
 
     /** Only waits for the view, and needs no right. For what the caller does not get to see. */
@@ -75,6 +75,7 @@ final class ServiceRead {
      * {@code maxStaleMs}.
      */
     void changed(long since, long waitMs, long maxStaleMs, Consumer<Answer> reply) {
+        exchange.turn().watches(problem -> failed.accept(null, problem));
         over = false;
         endWait =
                 exchange.caller().watch(() -> view.watch(name.leaf(), () -> exchange.guard(() -> look(since, reply))));
@@ -106,21 +107,15 @@ final class ServiceRead {
                         new Request.GetCell(),
                         fromThisReplica(maxStaleMs),
                         Reply.CellState.class,
-                        (answer, cell) -> {
-                            over = false;
-                            Runnable send = () -> whenWhole(List.of(name), () -> permitted(name, answer, reply));
-                            whenSeen(answer.revision(), () -> inTurn(send));
-                        },
+                        (answer, cell) -> deliver(answer, () -> name, List.of(name), reply),
                         failed));
     }
 
-    /** All watchers of a service learn of a change at the same moment, and each may need a list of all its instances. */
-    private void inTurn(Runnable reply) {
+    /** A reply that has waited for its turn begins here again, because the view and the caller's rights may have changed. */
+    private void deliver(Answer answer, Supplier<Name> guard, List<Name> shown, Consumer<Answer> reply) {
+        exchange.turn().repeatWith(() -> deliver(answer, guard, shown, reply));
         over = false;
-        endWait = source.inTurn(view.size(name), () -> {
-            end();
-            reply.run();
-        });
+        whenSeen(answer.revision(), () -> whenWhole(shown, () -> permitted(guard.get(), answer, reply)));
     }
 
     /** Waits while the view has a part of a large change in one of the directories. Changes of other services do not count. */

@@ -5,6 +5,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.ReplyTurn;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
 import io.lockservice.server.http.transport.ReplyStream;
@@ -27,6 +28,7 @@ final class ServiceStream {
     private final String principal;
     private final Name name;
     private final ServiceRead read;
+    private final ReplyTurn turn;
     private final ServiceFilter filter;
     private final boolean wantsChanges;
     private long since;
@@ -47,6 +49,8 @@ final class ServiceStream {
         this.wantsChanges = wantsChanges;
         this.since = since;
         this.read = new ServiceRead(exchange, view, name, this::failed);
+        this.turn = exchange.turn();
+        turn.watches(problem -> failed(null, problem));
         source.whenGone(this::end);
     }
 
@@ -66,49 +70,61 @@ final class ServiceStream {
     }
 
     private void seen(Answer answer) {
-        asking = false;
         if (gone) {
             return;
         }
         // A stream begins with the whole list, because its client cannot tell whether this is the cell that it knew.
         ServiceChanges changes =
                 wantsChanges && out != null ? ServiceChanges.of(view, name, since, filter, principal) : null;
-        if (changes != null && out != null) {
-            since = answer.revision();
-            sent = null;
-            out.write(
+        if (changes != null) {
+            send(
+                    answer,
+                    null,
                     changes.isEmpty()
                             ? SentEvent.awake()
-                            : event(answer, "changes", json -> changes.writeFields(json, name, since)));
-            endPause = source.after(MIN_GAP_MS, this::next);
+                            : event(answer, "changes", json -> changes.writeFields(json, name, answer.revision())));
         } else {
             sendAll(answer);
         }
     }
 
     private void sendAll(Answer answer) {
+        boolean mustSend = wantsChanges && out == null;
+        // A revision that this replica has not reached comes from an earlier cell that this one has replaced or, if the
+        // request allows stale data, from a replica that is ahead.
+        boolean isNews = mustSend || since < 0 || since > answer.revision() || view.hasChangedSince(name.leaf(), since);
+        if (turn.mustWait(isNews ? ServiceJson.estimate(view.size(name), filter) : 0)) {
+            return;
+        }
         List<Registered> now = filter.of(view.instances(name, principal));
         Problem tooLarge = ServiceJson.tooLarge(now);
         if (tooLarge != null) {
             failed(answer, tooLarge);
-            return;
-        }
-        boolean mustSend = wantsChanges && out == null;
-        ReplyStream to = out == null ? open(answer) : out;
-        // A revision that this replica has not reached comes from an earlier cell that this one has replaced or, if the
-        // request allows stale data, from a replica that is ahead.
-        boolean isNews = mustSend || since < 0 || since > answer.revision() || view.hasChangedSince(name.leaf(), since);
-
-        since = answer.revision();
-        if (isNews && !now.equals(sent)) {
-            sent = now;
-            to.write(event(
-                    answer, "instances", json -> ServiceJson.service(json, name, now, filter, answer.revision())));
+        } else if (isNews && !now.equals(sent)) {
+            send(
+                    answer,
+                    now,
+                    event(
+                            answer,
+                            "instances",
+                            json -> ServiceJson.service(json, name, now, filter, answer.revision())));
         } else {
             // Also sent if only instances without the tag have changed, so that the client sees that it is connected.
-            to.write(SentEvent.awake());
+            send(answer, sent, SentEvent.awake());
         }
+    }
+
+    /** {@code known} is the whole list that the client has afterwards, or null if it gets only changes. */
+    private void send(Answer answer, @Nullable List<Registered> known, Buffer text) {
+        if (turn.mustWait(text.length())) {
+            return;
+        }
+        turn.end();
+        asking = false;
+        since = answer.revision();
+        sent = known;
         endPause = source.after(MIN_GAP_MS, this::next);
+        (out == null ? open(answer) : out).write(text);
     }
 
     private ReplyStream open(Answer answer) {

@@ -128,6 +128,9 @@ public final class ServicesResource {
     }
 
     private void sendAll(Exchange exchange, Answer answer, Name name, ServiceFilter filter) {
+        if (exchange.turn().mustWait(ServiceJson.estimate(view.size(name), filter))) {
+            return;
+        }
         String principal = exchange.caller().principal();
         List<Registered> wanted = filter.of(view.instances(name, principal));
         if (filter.equals(ServiceFilter.UP)) {
