@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockservice.api.Content;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.server.channel.ChannelClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,26 @@ final class WaitingRepliesTest extends ResourceTest {
             for (ChannelClient.Reply reply : channel.replies(ids)) {
                 assertEquals(content(letter++), reply.json().getString("content"));
             }
+        }
+    }
+
+    @Test
+    void equalListsThatWaitAreNotReadAgain() {
+        Stat child = file("/ls/paris/a/b", 1);
+        replica.answer(call -> new Reply.Children(child, Collections.nCopies(1_000, child), null));
+        try (ChannelClient channel = new ChannelClient(server.url())) {
+            channel.keepWindow();
+            List<Long> ids = new ArrayList<>();
+            while (ids.size() < 4) {
+                ids.add(channel.begin(
+                        "GET", "/v1/nodes/ls/local/a?children=true", null, "Lockservice-Timeout-Ms: 60000"));
+                replica.next();
+            }
+            channel.giveBack();
+            channel.replies(ids)
+                    .forEach(reply -> assertEquals(
+                            1_000, reply.json().getJsonArray("children").size()));
+            assertEquals(ids.size(), replica.calls());
         }
     }
 

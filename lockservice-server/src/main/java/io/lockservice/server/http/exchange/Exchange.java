@@ -35,6 +35,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -456,10 +457,25 @@ public final class Exchange {
                 && (reply instanceof Reply.Node
                         || reply instanceof Reply.Children
                         || reply instanceof Reply.Descendants);
-        turn().repeatWith(() -> ask(what, isOfOwnState ? Long.MAX_VALUE : maxStaleMs, next));
+        Runnable readAgain = () -> ask(what, isOfOwnState ? Long.MAX_VALUE : maxStaleMs, next);
+        turn().repeatWith(reply instanceof Reply.Children list ? sharedOr(readAgain, answer, list, next) : readAgain);
         // A file needs no encoding, and its reply may be a short 304.
         Request read = what instanceof Request.Cached cached ? cached.read() : what;
         return !(read instanceof Request.ReadFile) && turn().mustWait(bytes);
+    }
+
+    /** A list takes longer to read than to send. If a fleet read it twice, the first reads could use up the timeouts of all. */
+    private Runnable sharedOr(Runnable readAgain, Answer answer, Reply.Children list, Consumer<Answer> next) {
+        WeakReference<Reply> shared = server.waits().share(list);
+        Answer empty = answer.saying(new Reply.Done());
+        return () -> {
+            Reply kept = shared.get();
+            if (kept == null) {
+                readAgain.run();
+            } else {
+                next.accept(empty.saying(kept));
+            }
+        };
     }
 
     /** About how much of an answer goes to the client. Pages of ACLs only add to a report. */
