@@ -114,7 +114,7 @@ final class EventsResourceTest extends ResourceTest {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             long poll = channel.begin("GET", EVENTS + "&since=42&waitMs=30000&content=true", null);
             replica.next().answer().accept(new Answer(page, 43, 7, 99, 99));
-            assertEquals("503 no-leader", channel.reply(poll).outcome());
+            assertEquals("503 too-stale", channel.reply(poll).outcome());
         }
     }
 
