@@ -12,6 +12,7 @@ const PAUSES_MS = [250, 1_000, 2_000, 4_000];
 
 /** Refusals after which the same request may succeed, or may have succeeded. */
 const PASSING = ['no-leader', 'timed-out', 'overloaded', 'internal'];
+const UNANSWERED = ['no-leader', 'timed-out'];
 
 /** These refusals come before the cell looks whether an earlier attempt has succeeded. */
 const UNAWARE = ['unauthenticated', 'rate-limited', 'quota-exceeded', 'storage-full'];
@@ -78,7 +79,7 @@ async function getStale(path, signal) {
 }
 
 const getNewest = (path, signal) => getPlain(path, signal)
-    .catch(problem => (problem.code === 'no-leader' ? getStale(path, signal) : Promise.reject(problem)));
+    .catch(problem => (UNANSWERED.includes(problem.code) ? getStale(path, signal) : Promise.reject(problem)));
 
 /** Returns the JSON of a resource. If there is no leader, it is what the replica itself knows, with `isStale`. */
 export const get = (path, signal) => (isLeaderless ? getStale : getNewest)(path, signal);

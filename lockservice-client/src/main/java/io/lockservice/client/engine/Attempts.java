@@ -77,8 +77,8 @@ public final class Attempts {
 
     private boolean isKeySpent;
 
-    /** Whether a replica has said that it knows no leader. That tells more than the silence of the replicas that are down. */
-    private boolean hasNoLeader;
+    /** Why a replica has got no answer from a leader. That tells more than the silence of the replicas that are down. */
+    private String unanswered = "unreachable";
 
     private @Nullable Throwable lastFailure;
     private Loop.@Nullable Timer timer;
@@ -421,7 +421,12 @@ public final class Attempts {
             refusedIdentity = null;
             mayBeDone |= verdict != Verdict.BUSY;
             lastFailure = Problems.of(response);
-            hasNoLeader |= Problems.isCode(lastFailure, ProblemCode.NO_LEADER);
+            if (lastFailure instanceof LockServiceException said
+                    && ProblemCode.ofLabel(said.code())
+                            .filter(ProblemCode::isUnanswered)
+                            .isPresent()) {
+                unanswered = said.code();
+            }
             goOnAfter(attempt, verdict == Verdict.BUSY && !hasOthersToAsk(response) ? retryAfterMs(response) : 0);
         }
     }
@@ -543,9 +548,7 @@ public final class Attempts {
         } else if (refusedIdentity != null) {
             promise.tryFail(refusedIdentity.refusal());
         } else {
-            String code = lastFailure instanceof LockServiceException refusal
-                    ? refusal.code()
-                    : hasNoLeader ? ProblemCode.NO_LEADER.label() : "unreachable";
+            String code = lastFailure instanceof LockServiceException refusal ? refusal.code() : unanswered;
             promise.tryFail(new NoLeaderException(code, "not executed" + tries + ". Try again later", lastFailure));
         }
     }
