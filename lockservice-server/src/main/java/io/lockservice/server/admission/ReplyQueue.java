@@ -126,14 +126,22 @@ public final class ReplyQueue {
                 .forEach(Claim::unreserve);
         waiting.items().stream()
                 .filter(each -> each.fitsConnection() && !each.fits())
-                .findFirst()
+                .map(each -> each.reader.tenant)
+                .min(Comparator.comparingLong(this::usedByPrincipal))
                 .ifPresent(needy -> {
-                    report.accept(needy.reader.tenant);
+                    report.accept(needy);
+                    // A principal that has filled its own share must not disconnect those who use less.
                     behind.stream()
                             .filter(each -> each.progressTick < stalledAt && each.unsent >= SMALL_BYTES)
+                            .filter(each ->
+                                    each.equals(oversized) || room.usedBy(each.tenant) >= usedByPrincipal(needy))
                             .toList()
                             .forEach(Reader::cutOff);
                 });
+    }
+
+    private long usedByPrincipal(Tenant tenant) {
+        return tenant.kind() == Tenant.Kind.PRINCIPAL ? room.usedBy(tenant) : 0;
     }
 
     /** The right to send one reply. It can be used again after {@link #release}. */

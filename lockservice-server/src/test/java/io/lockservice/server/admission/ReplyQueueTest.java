@@ -148,6 +148,15 @@ final class ReplyQueueTest {
     }
 
     @Test
+    void aPrincipalThatHasFilledItsShareDisconnectsNoModestOne() {
+        behind("modest", MOST / 16);
+        behind("greedy", MOST / 2);
+        ask("greedy", MOST / 2);
+        tick(STALL_TICKS + 1);
+        assertEquals(List.of("greedy"), cutOff);
+    }
+
+    @Test
     void roomThatIsNotUsedGoesToOthers() {
         ReplyQueue.Claim late = ask("late", MOST);
         ask("next", MOST);

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
@@ -189,8 +190,12 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         ByteBuf text = Unpooled.wrappedBuffer(message);
+        // On a slow line a whole flush takes so long that the client would seem to take nothing.
+        ChannelPromise written = message.length < ReplyQueue.SMALL_BYTES
+                ? netty.voidPromise()
+                : netty.newPromise().addListener(taken -> unread.sent(0));
         // A failed write closes the connection, and the listener learns of that.
-        ChannelFuture unused = netty.write(new TextWebSocketFrame(true, 0, text), netty.voidPromise());
+        ChannelFuture unused = netty.write(new TextWebSocketFrame(true, 0, text), written);
         if (!flushing) {
             flushing = true;
             netty.executor().execute(flush);
