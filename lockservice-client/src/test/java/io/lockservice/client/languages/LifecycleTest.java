@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -175,8 +176,11 @@ class LifecycleTest {
     void aShortOutage() throws Exception {
         Duration lease = DEFAULT_LEASE.multipliedBy(2);
         startPrograms(lease, LONG);
+        // No program may still be starting, because a busy machine would make the outage a long one.
+        Map<Actor, Cast> casts = new ConcurrentHashMap<>();
+        each(actor -> casts.put(actor, Cast.of(actor)));
         each(actor -> {
-            Cast cast = Cast.of(actor);
+            Cast cast = Objects.requireNonNull(casts.get(actor));
             each(cast.waiters(), part -> cell.rival(part.name()));
             List<String> before = sessionsOf(cast.all());
             actor.line.silence();
