@@ -112,6 +112,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
                 message instanceof Message.Transferring file && file.message() instanceof TransferMessage.Behind);
         use(Feature.PEER_REPORTS, message instanceof Message.Report);
         use(Feature.TOLD_HEAPS, message instanceof Message.HeapSize);
+        use(Feature.FOLLOWER_READS, message instanceof Message.Position);
         use(Feature.TOLD_READERS, message instanceof Message.Delayed);
         use(
                 Feature.TOLD_LEASES,

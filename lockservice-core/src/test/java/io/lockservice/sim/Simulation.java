@@ -13,6 +13,7 @@ import io.lockservice.api.Request;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.settings.Setting;
 import io.lockservice.sim.client.Clients;
 import io.lockservice.sim.cluster.Checkpoints;
 import io.lockservice.sim.cluster.Cluster;
@@ -307,7 +308,9 @@ public final class Simulation {
 
     /** Checks that every member votes again, including those that lost their disks. */
     private void heal() {
-        await(FETCH_WITHIN_MS, "not every member has its vote", () -> {
+        // Chunks of 100 bytes carry about 30 kB a second, while the clients go on writing.
+        boolean crawls = plan.conditions().settings().get(Setting.PAXOS_CHUNK_BYTES) <= 100;
+        await((crawls ? 3 : 1) * FETCH_WITHIN_MS, "not every member has its vote", () -> {
             Configuration cell = invariants.decided().configuration();
             return cell != null && cell.members().stream().allMatch(this::votesWithItsData);
         });
