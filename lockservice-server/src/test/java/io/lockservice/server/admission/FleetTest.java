@@ -42,6 +42,7 @@ final class FleetTest {
     private static final String SERVICE = "/ls/test/services/web";
     private static final String PATIENT = "Lockservice-Timeout-Ms: 60000";
 
+    @SuppressWarnings("NullAway.Init")
     private static CellProcesses cell;
 
     private final Map<Socket, PortClient> clients = new LinkedHashMap<>();

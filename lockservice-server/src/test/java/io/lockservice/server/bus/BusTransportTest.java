@@ -16,6 +16,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +39,7 @@ final class BusTransportTest {
                             vertx,
                             () -> ClientSockets.listen(() -> greeter(vertx).listen(0, HOST), 1 << 16, null))
                     .actualPort();
-            try (Socket only = new Socket(HOST, http)) {
+            try (Socket only = new Socket(InetAddress.getAllByName(HOST)[0], http)) {
                 assertEquals('a', only.getInputStream().read());
                 assertFalse(greets(http));
                 assertFalse(greets(dns));
@@ -66,7 +67,7 @@ final class BusTransportTest {
     }
 
     private static boolean greets(int port) throws IOException {
-        try (Socket client = new Socket(HOST, port)) {
+        try (Socket client = new Socket(InetAddress.getAllByName(HOST)[0], port)) {
             return client.getInputStream().read() == 'a';
         }
     }
