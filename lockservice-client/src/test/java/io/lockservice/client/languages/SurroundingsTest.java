@@ -37,7 +37,6 @@ class SurroundingsTest {
             List.of(Language.PYTHON, Language.GO, Language.NODE, Language.JAVA, Language.LOCKCTL);
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(12);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration LONG = Duration.ofMinutes(10);
     private static final Duration PATIENT = Duration.ofSeconds(60);
 
     /** Ten losses are all pairs of five replicas. Each client has a holder and a leader, and the rest are further holders. */
