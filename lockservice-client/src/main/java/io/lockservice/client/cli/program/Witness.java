@@ -28,7 +28,7 @@ final class Witness {
     private final CompletableFuture<Void> stale =
             signal.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(LONGEST_GAP_MS, TimeUnit.MILLISECONDS));
 
-    /** Is the witness where there is no {@code cat}. */
+    /** Reads the input to its end. A system without {@code cat} runs this program as the witness. */
     public static void main(String[] arguments) throws IOException {
         System.in.transferTo(OutputStream.nullOutputStream());
     }
