@@ -36,6 +36,13 @@ class _Term:
         log.info("leads %s with token %d", held.name, held.token)
         self._session._log_loss = self.log_end
 
+    async def run(self, lead: Callable[[Lock], Any]) -> None:
+        """Also keeps a SystemExit, which would otherwise leave the loop before the release."""
+        try:
+            await lead(self.held)
+        except BaseException as error:
+            self.failure = error
+
     def is_confirmed(self) -> bool:
         """Asks the cell, because the work can learn of a loss first. Without an answer, the lease decides."""
         if self.held.is_held():
@@ -95,12 +102,16 @@ class Candidacy:
             except Closed:
                 return
             try:
+                # The work has a task of its own. Only so can the candidate tell its own cancellation from one inside.
+                work = asyncio.ensure_future(term.run(lead))
                 try:
-                    await lead(term.held)
-                except (Exception, asyncio.CancelledError) as error:
-                    term.failure = error
-                    if _is_cancellation(error, term.held):
-                        raise
+                    await asyncio.gather(work, return_exceptions=True)
+                except asyncio.CancelledError:
+                    if term.failure:
+                        raise term.failure from term.failure.__cause__
+                    return work.result()
+                if term.failure and not isinstance(term.failure, (Exception, asyncio.CancelledError)):
+                    raise term.failure
                 seconds = self._judge(term, await in_thread(term.is_confirmed))
             finally:
                 await in_thread(term.end)
@@ -127,16 +138,3 @@ class Candidacy:
         if failure is not None:
             log.warning("the former leader of %s has failed", self._name, exc_info=failure)
         return random.uniform(longest / 2, longest)
-
-
-def _is_cancellation(error: BaseException, held: Lock) -> bool:
-    """Whether the candidate's own task was cancelled. An error of the clean-up can hide that."""
-    import asyncio
-
-    first = error
-    # A timeout also cancels, but only a part of the work.
-    while first.__context__ and not isinstance(first, (TimeoutError, asyncio.TimeoutError, asyncio.CancelledError)):
-        first = first.__context__
-    # Only from Python 3.11 on does a task know whether it was cancelled. After a loss, work often cancels its parts.
-    cancelling = getattr(asyncio.current_task(), "cancelling", lambda: first is error or held.is_held())
-    return isinstance(first, asyncio.CancelledError) and bool(cancelling())

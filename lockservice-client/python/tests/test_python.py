@@ -206,14 +206,15 @@ class PythonTest(CellTest):
             terms.append(held.token)
             if len(terms) == 1:
                 await asyncio.wait_for(held.lost(), 0.01)
-            if len(terms) == 2 and (task := asyncio.current_task()):
-                task.cancel()
+            if len(terms) == 2:
+                for task in asyncio.all_tasks() - {asyncio.current_task()}:
+                    task.cancel()
                 try:
                     await held.lost()
                 finally:
-                    raise KeyError
+                    raise TimeoutError
 
-        with self.assertLogs("lockservice"), self.assertRaises(KeyError):
+        with self.assertLogs("lockservice"), self.assertRaises(TimeoutError):
             asyncio.run(self.client.elect(self.name, lead, retry_on_error=True))
         self.assertIsNone(self.client.leader(self.name))
 
@@ -234,8 +235,7 @@ class PythonTest(CellTest):
                     raise error
 
         steps: list[tuple[bool, Exception | None]] = [(False, TimeoutError()), (True, KeyError())]
-        if sys.version_info >= (3, 11):
-            steps += [(False, None), (True, None)]
+        steps += [(False, None), (True, None)]
         with self.assertLogs("lockservice"):
             asyncio.run(self.client.elect(self.name, lead, retry_on_error=True))
         self.assertEqual([], steps)
