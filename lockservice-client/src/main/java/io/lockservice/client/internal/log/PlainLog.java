@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
  * lines in the log of this program. Thread-safe.
  */
 public final class PlainLog implements System.Logger {
+    /** Whether the JDK's own logging is in use. A small runtime lacks its module. */
+    private static final boolean IS_OF_JDK = "java.logging"
+            .equals(System.LoggerFinder.getLoggerFinder().getClass().getModule().getName());
+
     private final System.Logger log;
+    private final @Nullable ExitLog atExit;
 
     private PlainLog(System.Logger log) {
         this.log = log;
+        this.atExit = IS_OF_JDK ? new ExitLog(log.getName()) : null;
     }
 
     /** The logger with the name of {@code type}. */
@@ -35,11 +41,11 @@ public final class PlainLog implements System.Logger {
     public void log(
             Level level, @Nullable ResourceBundle bundle, @Nullable String message, @Nullable Throwable failure) {
         if (isLoggable(level)) {
-            log.log(
-                    level,
-                    bundle,
-                    ControlCharacters.escaped(String.valueOf(message)),
-                    failure == null ? null : ControlCharacters.escaped(failure));
+            String text = ControlCharacters.escaped(String.valueOf(message));
+            Throwable escaped = failure == null ? null : ControlCharacters.escaped(failure);
+            if (atExit == null || !atExit.takes(level, text, escaped)) {
+                log.log(level, bundle, text, escaped);
+            }
         }
     }
 

@@ -1,7 +1,9 @@
 package io.lockservice.client.internal.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.lockservice.process.Programs;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,5 +33,31 @@ final class PlainLogTest {
                 "java.lang.IllegalStateException: c\\u000a",
                 logged.get(2).getThrown().getMessage());
         assertEquals(PlainLogTest.class.getName(), logged.get(0).getLoggerName());
+    }
+
+    @Test
+    void aShutdownHookCanLogAfterTheJdkHasRemovedItsHandlers() throws Exception {
+        String output = Programs.run(Programs.java(Exiting.class)).output();
+        assertEquals(
+                1, output.lines().filter(line -> line.endsWith(": last line")).count(), output);
+        assertFalse(output.contains("below the level"), output);
+    }
+
+    static final class Exiting {
+        private Exiting() {}
+
+        public static void main(String[] arguments) {
+            Logger root = Logger.getLogger("");
+            root.setLevel(java.util.logging.Level.WARNING);
+            System.Logger log = PlainLog.of(Exiting.class);
+            log.log(Level.WARNING, "first line");
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                while (!root.isLoggable(java.util.logging.Level.INFO)) {
+                    Thread.onSpinWait();
+                }
+                log.log(Level.INFO, "below the level");
+                log.log(Level.WARNING, "last line");
+            }));
+        }
     }
 }
