@@ -40,6 +40,7 @@ public final class Main {
         ALL.setLevel(Level.OFF);
         Libraries.CLIENT.trust();
         StopSignal.includeFatalSignals();
+        StopSignal.passOnInterrupt();
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Console console =
                 new Console(StandardInput.open(), new StandardOutput(), err, System.getenv(), Ansi.AUTO.enabled());

@@ -49,11 +49,19 @@ class StopSignalsTest extends CommandTest {
                 LOCK,
                 "elect " + NAME + " --lease 60 --stop-timeout 1h",
                 "register web 1 --address 127.0.0.1 --port 80 --stop-timeout 1h",
-                "render template file --command-timeout 1h"
+                "render template file --command-timeout 1h --stop-timeout 1h"
             })
     void ctrlCIsOneSignal(String line) throws Exception {
         Files.writeString(directory.resolve("template"), "text");
         RunningProgram terminal = start(line, JOB);
+        terminal.type(CTRL_C);
+        terminal.await(WAITING);
+        finish(terminal, "INT", 130);
+    }
+
+    @Test
+    void ctrlCEndsAShellsLoop() throws Exception {
+        RunningProgram terminal = start(LOCK, JOB, "bash", "-c", "while :; do \"$@\"; exit 9; done", "bash");
         terminal.type(CTRL_C);
         terminal.await(WAITING);
         finish(terminal, "INT", 130);
@@ -112,9 +120,15 @@ class StopSignalsTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--stop-timeout", "--grace"})
-    void theLimitEndsWithAKillThatIsReported(String option) throws Exception {
-        RunningProgram terminal = start("lock " + NAME + " --lease 60 " + option + " 0.2", JOB);
+    @ValueSource(
+            strings = {
+                "lock " + NAME + " --lease 60 --stop-timeout",
+                "lock " + NAME + " --lease 60 --grace",
+                "render template file --command-timeout 1h --stop-timeout"
+            })
+    void theLimitEndsWithAKillThatIsReported(String line) throws Exception {
+        Files.writeString(directory.resolve("template"), "text");
+        RunningProgram terminal = start(line + " 0.2", JOB);
         send("kill $0");
         terminal.await("did not stop within .*stop timeout.* got KILL");
         assertEnds(terminal, 143);
@@ -132,8 +146,10 @@ class StopSignalsTest extends CommandTest {
         assertEquals(List.of("TERM"), signals(terminal));
     }
 
-    private RunningProgram start(String line, String script) throws IOException, InterruptedException {
-        List<String> words = Programs.java(Main.class);
+    private RunningProgram start(String line, String script, String... caller)
+            throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(caller));
+        words.addAll(Programs.java(Main.class));
         words.addAll(List.of(("--timeout 60 " + line).split(" ", -1)));
         words.addAll(List.of("--", "sh", "-c", script));
         // A build in the background ignores INT, and lockctl would inherit that.

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.cell;
 
+import io.lockservice.client.cli.program.StopSignal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ final class UnfinishedFile implements AutoCloseable {
     private final Path directory;
     private final Path part;
     private final FileChannel channel;
+    private final StopSignal signal;
 
     /** {@code target} is absolute. */
     UnfinishedFile(Path target) throws IOException {
@@ -24,8 +26,8 @@ final class UnfinishedFile implements AutoCloseable {
         directory = Objects.requireNonNull(target.getParent());
         // This method gives the mode 600 where the file system has modes.
         part = Files.createTempFile(directory, "lockctl-", ".part");
-        // For Ctrl-C and TERM.
-        part.toFile().deleteOnExit();
+        // Ctrl-C ends the process before deleteOnExit would act.
+        signal = new StopSignal(part.toFile()::delete);
         channel = FileChannel.open(part, StandardOpenOption.WRITE);
     }
 
@@ -58,6 +60,7 @@ final class UnfinishedFile implements AutoCloseable {
     public void close() throws IOException {
         try (channel) {
             Files.deleteIfExists(part);
+            signal.ignore();
         }
     }
 }

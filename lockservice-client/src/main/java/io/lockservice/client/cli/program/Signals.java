@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.program;
 
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.IntConsumer;
@@ -38,6 +39,31 @@ final class Signals {
         } catch (ReflectiveOperationException unavailable) {
             System.getLogger(Signals.class.getName())
                     .log(System.Logger.Level.DEBUG, "this system lacks the signal " + name, unavailable);
+        }
+    }
+
+    /** Ends this process with INT. Returns if that is impossible, as for the first process of a container, or without a shell. */
+    static void dieOfInterrupt() {
+        try {
+            Class<?> signalType = Class.forName("sun.misc.Signal");
+            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
+            signalType
+                    .getMethod("handle", signalType, handlerType)
+                    .invoke(
+                            null,
+                            signalType.getConstructor(String.class).newInstance("INT"),
+                            handlerType.getField("SIG_DFL").get(null));
+            // Java raises only signals that have a handler.
+            new ProcessBuilder(
+                            "/bin/sh",
+                            "-c",
+                            "kill -INT " + ProcessHandle.current().pid())
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (ReflectiveOperationException | IOException unavailable) {
+            System.getLogger(Signals.class.getName())
+                    .log(System.Logger.Level.DEBUG, "this process cannot signal itself", unavailable);
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.lockservice.client.cli.program;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,6 +19,11 @@ public final class StopSignal {
 
     private static final long DELAY_MS = 100;
 
+    private static final Set<CompletableFuture<Void>> UNFINISHED = ConcurrentHashMap.newKeySet();
+
+    private static volatile boolean wasInterrupted;
+
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final Thread hook;
 
     /** Starts waiting for a signal. */
@@ -24,10 +31,15 @@ public final class StopSignal {
         this.hook = new Thread(
                 () -> {
                     RECEIVED.complete(null);
-                    action.run();
+                    try {
+                        action.run();
+                    } finally {
+                        finished.complete(null);
+                    }
                 },
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
+        UNFINISHED.add(finished);
     }
 
     /**
@@ -36,6 +48,21 @@ public final class StopSignal {
      */
     public static void includeFatalSignals() {
         FATAL.forEach(name -> Signals.handle(name, number -> System.exit(Signals.STATUS_BASE + number)));
+    }
+
+    /** Lets Ctrl-C kill the process after all actions. If it exited with a status, bash would go on with its script or loop. */
+    public static void passOnInterrupt() {
+        Runnable die = () -> {
+            if (wasInterrupted) {
+                UNFINISHED.forEach(CompletableFuture::join);
+                Signals.dieOfInterrupt();
+            }
+        };
+        Runtime.getRuntime().addShutdownHook(new Thread(die, "interrupt"));
+        Signals.handle("INT", number -> {
+            wasInterrupted = true;
+            System.exit(Signals.STATUS_BASE + number);
+        });
     }
 
     /** Throws if the signal was received. The action cleans up then. */
@@ -59,7 +86,10 @@ public final class StopSignal {
     /** Stops waiting for the signal. Returns false if it was received already: the action is running and cleans up. */
     public boolean ignore() {
         try {
-            return Runtime.getRuntime().removeShutdownHook(hook);
+            boolean wasWaiting = Runtime.getRuntime().removeShutdownHook(hook);
+            finished.complete(null);
+            UNFINISHED.remove(finished);
+            return wasWaiting;
         } catch (IllegalStateException exiting) {
             return false;
         }

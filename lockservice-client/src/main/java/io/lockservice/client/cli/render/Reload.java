@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The command that runs after the file has changed. It has a time limit, because no update happens while it runs. */
-record Reload(List<String> command, long timeoutMs, Loop loop, Console console) {
-    private static final Margins MARGINS = new Margins(2_000, 0);
+record Reload(List<String> command, long timeoutMs, Margins margins, Loop loop, Console console) {
+    static final Margins MARGINS = new Margins(2_000, 0);
 
     /** Runs the command to its end. Throws a {@link CommandFailure} unless it succeeds. */
     void run() throws InterruptedException {
@@ -24,7 +24,7 @@ record Reload(List<String> command, long timeoutMs, Loop loop, Console console) 
         StopSignal signal = new StopSignal(() -> stop.join().run());
         try {
             GuardedProgram program =
-                    GuardedProgram.start(command, Map.of(), deadline, loop, MARGINS, new CompletableFuture<>());
+                    GuardedProgram.start(command, Map.of(), deadline, loop, margins, new CompletableFuture<>());
             program.reportTo(console);
             stop.complete(program::stopInOrder);
             if (!program.await()) {

@@ -2,6 +2,7 @@ package io.lockservice.client.cli.render;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -78,6 +80,12 @@ public final class RenderCommand extends CellCommand {
             description = "stops the command after this time, which counts as a failure; default: 30")
     private double commandSeconds = 30;
 
+    @Option(
+            names = "--stop-timeout",
+            paramLabel = "SECONDS",
+            description = "time between TERM and KILL if lockctl is stopped; default: 30")
+    private @Nullable Double stopSeconds;
+
     public RenderCommand(Shell shell) {
         super(shell);
     }
@@ -91,6 +99,9 @@ public final class RenderCommand extends CellCommand {
     protected int run(LockServiceClient client) throws InterruptedException, IOException {
         long quietMs = Durations.ms("--settle", settleSeconds, 0, HOUR_SECONDS);
         long commandMs = Durations.ms("--command-timeout", commandSeconds, 0.1, HOUR_SECONDS);
+        Margins margins = stopSeconds == null
+                ? Reload.MARGINS
+                : Reload.MARGINS.withStopMs(Durations.ms("--stop-timeout", stopSeconds, 0, HOUR_SECONDS));
         FileTemplate template = FileTemplate.read(source);
         TemplateSources sources = new TemplateSources(shell(), client, template);
         if (target.toString().equals("-")) {
@@ -100,7 +111,7 @@ public final class RenderCommand extends CellCommand {
         if (Files.exists(target) && Files.isSameFile(source, target)) {
             throw CommandFailure.usage("the file would replace its template; name another one");
         }
-        Reload reload = command.isEmpty() ? null : new Reload(command, commandMs, client.loop(), console());
+        Reload reload = command.isEmpty() ? null : new Reload(command, commandMs, margins, client.loop(), console());
         Renderer renderer = new Renderer(template, sources, file, reload, console(), client.loop());
         if (once) {
             sources.load();
