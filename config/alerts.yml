@@ -85,9 +85,10 @@ groups:
           summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} is nearly full'
           runbook_url: docs/running/troubleshooting.md#disk-full
 
+      # Here and in LockserviceSlow the window is shorter than `for`. One burst would otherwise fire the alert five minutes later.
       - alert: LockserviceDiskSlow
         expr: |
-          histogram_quantile(0.99, sum by (job, instance, cell, replica, le) (rate(lockservice_journal_append_seconds_bucket[5m]))) > 0.05
+          histogram_quantile(0.99, sum by (job, instance, cell, replica, le) (rate(lockservice_journal_append_seconds_bucket[2m]))) > 0.05
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -124,7 +125,7 @@ groups:
           runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceSlow
-        expr: histogram_quantile(0.99, sum by (job, cell, le) (rate(lockservice_answers_seconds_bucket[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (job, cell, le) (rate(lockservice_answers_seconds_bucket[2m]))) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -177,6 +177,17 @@ tests:
           - {labels: '{alertname="LockserviceDiskSlow"}', value: 1}
           - {labels: '{alertname="LockserviceLeaderChanges"}', value: 1}
 
+  - name: one slow minute fires nothing
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_answers_seconds_bucket{cell="a",replica="1",kind="read",le="0.25"}', values: 0+10x100}
+      - {series: 'lockservice_answers_seconds_bucket{cell="a",replica="1",kind="read",le="1.0"}', values: 0+500x6 3010+10x93}
+      - {series: 'lockservice_answers_seconds_bucket{cell="a",replica="1",kind="read",le="+Inf"}', values: 0+500x6 3010+10x93}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[12m])
+        eval_time: 12m
+        exp_samples: []
+
   - name: clients stampede
     interval: 10s
     input_series:
