@@ -7,10 +7,13 @@ import io.netty.util.ReferenceCountUtil;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -20,6 +23,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class Crossing {
     private static final Logger LOG = System.getLogger(Crossing.class.getName());
 
+    /** After this time the loop reads its sockets and runs its timers. A burst of requests would otherwise delay the heartbeats. */
+    static final long TURN_NANOS = 10_000_000;
+
     private final EventLoop from;
     private final SingleThreadEventLoop to;
     private final Queue<List<Runnable>> batches = new ConcurrentLinkedQueue<>();
@@ -28,10 +34,16 @@ final class Crossing {
     /** Only {@link #from} uses this. */
     private List<Runnable> gathered = new ArrayList<>();
 
+    /** The rest of the batch that has begun. Only {@link #to} uses this while it runs. */
+    private Iterator<Runnable> begun = Collections.emptyIterator();
+
     Crossing(EventLoop from, EventLoop to) {
         this.from = from;
         this.to = (SingleThreadEventLoop) to;
-        to.terminationFuture().addListener(ended -> dropBatches());
+        to.terminationFuture().addListener(ended -> {
+            begun.forEachRemaining(Crossing::drop);
+            dropBatches();
+        });
     }
 
     /** Lets the other loop run {@code task}. Fails on any thread but that of the sending loop. */
@@ -82,19 +94,31 @@ final class Crossing {
     /** Drops the tasks for a loop that has ended, with all its connections. */
     private void dropBatches() {
         for (List<Runnable> batch = batches.poll(); batch != null; batch = batches.poll()) {
-            for (Runnable task : batch) {
-                if (task instanceof WithBuffer dropped) {
-                    ReferenceCountUtil.release(dropped.buffer());
-                }
-            }
+            batch.forEach(Crossing::drop);
+        }
+    }
+
+    private static void drop(Runnable task) {
+        if (task instanceof WithBuffer dropped) {
+            ReferenceCountUtil.release(dropped.buffer());
         }
     }
 
     /** Later batches wait for the next iteration. Otherwise busy clients could keep a replica from reading the sockets of its peers. */
     private void runBatches() {
-        for (int left = batches.size(); left > 0; left--) {
-            batches.remove().forEach(Crossing::run);
+        long startNanos = System.nanoTime();
+        int left = batches.size();
+        while (begun.hasNext() || left-- > 0) {
+            if (!begun.hasNext()) {
+                begun = batches.remove().iterator();
+            }
+            if (System.nanoTime() - startNanos > TURN_NANOS && !to.isShuttingDown()) {
+                var unused = to.schedule(this::runBatches, 0, TimeUnit.NANOSECONDS);
+                return;
+            }
+            run(begun.next());
         }
+        begun = Collections.emptyIterator();
         if (!to.isShutdown()) {
             to.executeAfterEventLoopIteration(() -> {
                 isPlanned.set(false);
