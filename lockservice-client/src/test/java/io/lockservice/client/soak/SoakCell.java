@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
-/** Three replica processes with TLS, DNS and ZooKeeper's port. They keep little of the past, so that what is bounded levels off early. */
+/** Three replica processes with TLS, DNS and ZooKeeper's port. */
 final class SoakCell implements AutoCloseable {
     /** The replica that is never restarted. */
     static final int STEADY = 1;
@@ -42,7 +42,6 @@ final class SoakCell implements AutoCloseable {
     private static final String HEAP = "-Xmx128m";
 
     private static final String SETTINGS = """
-            tls: {http: true}
             paxos: {leaseMs: 12000, heartbeatMs: 1000}
             checks: {allowedNetworks: [127.0.0.0/8]}
             journal: {segmentBytes: 16777216}
@@ -58,20 +57,26 @@ final class SoakCell implements AutoCloseable {
     final LockService operator;
     final HttpClient http;
 
-    /** A cell whose replicas are not started yet. */
+    /** A cell for a soak run. It keeps little of the past, so that what is bounded levels off early. */
     SoakCell(Path directory, List<String> jvmOptions) throws IOException {
+        this(
+                directory,
+                Stream.of(List.of(HEAP), Sampler.JVM_OPTIONS, jvmOptions)
+                        .flatMap(List::stream)
+                        .toList(),
+                SETTINGS);
+    }
+
+    /** A cell whose replicas are not started yet. */
+    SoakCell(Path directory, List<String> jvmOptions, String settings) throws IOException {
         this.directory = directory;
         backups = Files.createDirectories(directory.resolve("backups"));
         certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(1_000));
         renewCertificates();
-        processes = new CellProcesses(
-                directory,
-                Stream.of(List.of(HEAP), Sampler.JVM_OPTIONS, jvmOptions)
-                        .flatMap(List::stream)
-                        .toArray(String[]::new));
+        processes = new CellProcesses(directory, jvmOptions.toArray(String[]::new));
         processes.openDns();
         processes.openZooKeeper();
-        processes.configure(SETTINGS);
+        processes.configure("tls: {http: true}\n" + settings);
         operator = connect("operator", "operator");
         http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -96,14 +101,15 @@ final class SoakCell implements AutoCloseable {
     }
 
     LockService connect(String principal, String name) {
+        return client(principal, name).lease(LEASE).timeout(TIMEOUT).connect();
+    }
+
+    LockService.Builder client(String principal, String name) {
         return LockService.builder()
                 .urls(urls())
                 .name(name)
                 .authority(certificates.authority())
-                .certificate(certificates.certificate(principal), certificates.key(principal))
-                .lease(LEASE)
-                .timeout(TIMEOUT)
-                .connect();
+                .certificate(certificates.certificate(principal), certificates.key(principal));
     }
 
     private Tls tls(String principal) {
@@ -155,6 +161,14 @@ final class SoakCell implements AutoCloseable {
     final class Probe extends ReplicaProbe {
         private Probe(int id) {
             super(SoakCell.this.http, url(id), processes.dnsPort(id), null);
+        }
+
+        boolean mayStop() {
+            try {
+                return get("/health/may-stop") != null;
+            } catch (Unanswered no) {
+                return false;
+            }
         }
 
         long series() {
