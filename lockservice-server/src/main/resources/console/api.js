@@ -11,8 +11,8 @@ const CHANGE_MS = 10_000;
 const PAUSES_MS = [250, 1_000, 2_000, 4_000];
 
 /** Refusals after which the same request may succeed, or may have succeeded. */
-const PASSING = ['no-leader', 'timed-out', 'overloaded', 'internal'];
-const UNANSWERED = ['no-leader', 'timed-out'];
+const PASSING = ['no-leader', 'timed-out', 'stopping', 'overloaded', 'internal'];
+const UNANSWERED = ['no-leader', 'timed-out', 'stopping'];
 
 /** These refusals come before the cell looks whether an earlier attempt has succeeded. */
 const UNAWARE = ['unauthenticated', 'rate-limited', 'quota-exceeded', 'storage-full'];

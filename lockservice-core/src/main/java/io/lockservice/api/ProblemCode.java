@@ -233,7 +233,12 @@ public enum ProblemCode {
             503,
             Decided.UNDECIDED,
             "The request has timed out",
-            "The cell has a leader. Try again, or allow more time. A write may have been done: retry it with the same Idempotency-Key to find out.");
+            "The cell has a leader. Try again, or allow more time. A write may have been done: retry it with the same Idempotency-Key to find out."),
+    STOPPING(
+            503,
+            Decided.UNDECIDED,
+            "The replica is stopping",
+            "Ask another replica. A write may have been done: retry it with the same Idempotency-Key to find out.");
 
     /** The stage at which a call failed, which determines whether a retry can have a different outcome. */
     private enum Decided {
@@ -294,7 +299,7 @@ public enum ProblemCode {
 
     /** Whether a replica has given the call up without an answer from the leader. */
     public boolean isUnanswered() {
-        return this == NO_LEADER || this == TIMED_OUT;
+        return this == NO_LEADER || this == TIMED_OUT || this == STOPPING;
     }
 
     /** A short title, the same for every problem of this code. */

@@ -233,6 +233,12 @@ final class ClientCalls implements GatewayHost {
                 && !versions.knows(replica, Feature.QUOTA_REFUSALS)) {
             return new Reply.Failed(
                     new Problem(ProblemCode.STORAGE_FULL, failed.problem().detail()));
+        } else if (reply instanceof Reply.Failed failed
+                && failed.problem().code() == ProblemCode.NO_LEADER
+                && versions.knows(replica, Feature.FOLLOWER_READS)) {
+            // The state machine has this code for a call that is too old. The fitting one is as new as that feature.
+            return new Reply.Failed(
+                    new Problem(ProblemCode.TIMED_OUT, failed.problem().detail()));
         }
         return versions.knows(replica, Feature.TRACES) ? traced(reply) : reply;
     }

@@ -845,7 +845,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         ReplicaStatus last = status;
         return new Answer(
                 new Reply.Failed(new Problem(
-                        ProblemCode.NO_LEADER,
+                        ProblemCode.STOPPING,
                         "this replica is stopping; ask another one. Retry a write with the same Idempotency-Key,"
                                 + " because it may have been executed")),
                 last.revision(),

@@ -52,7 +52,7 @@ public enum Reason {
             case RATE_LIMITED -> RATE;
             case QUOTA_EXCEEDED, STORAGE_FULL -> QUOTA;
             case OVERLOADED -> OVERLOAD;
-            case NO_LEADER, TIMED_OUT -> NO_LEADER;
+            case NO_LEADER, TIMED_OUT, STOPPING -> NO_LEADER;
             case SESSION_EXPIRED -> SESSION_ENDED;
             default -> REFUSED;
         };

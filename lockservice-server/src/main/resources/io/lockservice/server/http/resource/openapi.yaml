@@ -2152,7 +2152,7 @@ components:
         `not-found`, 405 `method-not-allowed`, 406 `not-acceptable`, 410 `session-expired`, 412 `sequencer-invalid`, 413
         `content-too-large`, 414 `uri-too-long`, 415 `unsupported-media-type`, 421 `wrong-cell` or `wrong-cell-id`,
         422 `idempotency-mismatch`, 429
-        `quota-exceeded` or `rate-limited`, 431 `headers-too-large`, 500 `internal`, 503 `no-leader`, `timed-out`, `overloaded` or `too-stale`,
+        `quota-exceeded` or `rate-limited`, 431 `headers-too-large`, 500 `internal`, 503 `no-leader`, `timed-out`, `stopping`, `overloaded` or `too-stale`,
         and 507 `storage-full`.
       headers:
         Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
@@ -3474,3 +3474,4 @@ components:
         - headers-too-large
         - wrong-cell-id
         - timed-out
+        - stopping
