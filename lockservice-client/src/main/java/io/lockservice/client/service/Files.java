@@ -16,13 +16,18 @@ import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.session.SessionKeeper;
+import io.lockservice.client.node.Contents;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.watch.NodeChange;
 import io.lockservice.client.watch.TreeCache;
 import io.lockservice.spi.Options;
 import io.vertx.core.Future;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The calls for files, and for any other request. Confined to the loop. */
@@ -88,11 +93,38 @@ record Files(Calls calls, SessionKeeper sessions) {
     Pending<Subscription> watch(String name, Listener<Optional<CellFile>> listener) {
         TreeCache copy = TreeCache.of(client(), checked(name));
         Changes<Optional<CellFile>> changes = new Changes<>(calls, "the watch of " + name, listener, copy::shutdown);
-        copy.addListener(update -> changes.offer(copy.get(name)
-                .filter(node -> node.stat().kind() == NodeKind.FILE)
-                .map(file -> new CellFile(file.content().bytes(), Version.textOf(file.stat())))));
+        copy.addListener(
+                update -> changes.offer(copy.get(name).filter(Files::isFile).map(Files::fileOf)));
         // The read refuses a directory, whose whole tree the copy would load.
         return changes.begin(read(name).future().compose(found -> copy.start()));
+    }
+
+    Pending<Subscription> watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener) {
+        TreeCache copy = TreeCache.of(client(), directory);
+        Changes<SortedMap<String, CellFile>> changes =
+                new Changes<>(calls, "the watch of " + directory, listener, copy::shutdown);
+        SortedMap<String, CellFile> files = new TreeMap<>();
+        copy.addListener(update -> {
+            for (NodeChange each : update.changes()) {
+                if (each.name().length() > directory.length()) {
+                    Contents now = each.after();
+                    files.compute(
+                            each.name().substring(directory.length() + 1),
+                            (name, before) -> now != null && isFile(now) ? fileOf(now) : null);
+                }
+            }
+            changes.offer(Collections.unmodifiableSortedMap(new TreeMap<>(files)));
+        });
+        // The listing refuses a file.
+        return changes.begin(list(directory).future().compose(found -> copy.start()));
+    }
+
+    private static boolean isFile(Contents node) {
+        return node.stat().kind() == NodeKind.FILE;
+    }
+
+    static CellFile fileOf(Contents file) {
+        return new CellFile(file.content().bytes(), Version.textOf(file.stat()));
     }
 
     private static <T> ApiCall<T> with(ApiCall<T> plain, List<WriteOption> options) {
