@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,7 @@ public final class Checkpoints {
     private long installedSlot;
     private long process;
     private int taken;
+    private LongPredicate isLastCopy = slot -> false;
 
     Checkpoints(Scheduler scheduler, SplittableRandom random, BooleanSupplier isFull) {
         this.scheduler = scheduler;
@@ -83,7 +85,7 @@ public final class Checkpoints {
     List<File> open() {
         boolean isAPeers =
                 !files.isEmpty() && files.get(files.size() - 1).name().slot() == installedSlot;
-        if (files.size() > 1 && random.nextInt(isAPeers ? ONE_OF_A_PEER_UNREADABLE_IN : ONE_UNREADABLE_IN) == 0) {
+        if (files.size() > 1 && random.nextInt(isAPeers ? ONE_OF_A_PEER_UNREADABLE_IN : ONE_UNREADABLE_IN) == 0 && !(isAPeers && isLastCopy.test(installedSlot))) {
             loseNewest();
         }
         if (files.size() <= KeptCheckpoints.TWO.count()) {
@@ -92,6 +94,9 @@ public final class Checkpoints {
         }
         return List.copyOf(files);
     }
+
+/** Spares a peer's checkpoint if its slot passes this test. No cell survives the loss of all copies of its state. */
+void spare(LongPredicate ifLastCopy) { isLastCopy = ifLastCopy; }
 
     private void noteAllAsRegular() {
         files.forEach(each -> regular.add(each.name().slot()));
