@@ -43,6 +43,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -611,9 +612,11 @@ public final class ReplicaDriver implements ReplicaCalls {
             long stallMs = (clocks.nanos() - lastStepAtNanos) / 1_000_000;
             long stepDelayMs =
                     Math.min(MAX_STEP_DELAY_AFTER_STALL_MS, Math.max(MIN_STEP_DELAY_AFTER_STALL_MS, stallMs / 10));
+            // Busy socket loops must not turn a short stall into one that costs the lease.
             vertx.setTimer(
                     stepDelayMs,
                     listened -> ClientSockets.awaitTurn(vertx)
+                            .timeout(Math.max(1, stallMs / 4), TimeUnit.MILLISECONDS)
                             .onComplete(read -> context.runOnContext(here -> runIteration())));
             return;
         }
