@@ -16,6 +16,7 @@ final class Line {
     private final HttpClientAgent agent;
     private final List<Integer> ports;
     private final Handshakes handshakes;
+    private final int stride;
     private int replica;
     private @Nullable HttpClientConnection open;
 
@@ -24,6 +25,7 @@ final class Line {
         this.handshakes = handshakes;
         this.ports = ports;
         this.replica = replica;
+this.stride = 1 + replica % 2;
     }
 
     Future<?> connect() {
@@ -64,10 +66,10 @@ final class Line {
                 });
     }
 
-    /** Sends the next request to the next replica. */
+    /** Sends the next request to another replica. Half of the programs try them in the opposite order. */
     void moveOn() {
         close();
-        replica++;
+        replica += stride;
     }
 
     void close() {

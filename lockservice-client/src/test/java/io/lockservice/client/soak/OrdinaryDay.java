@@ -52,7 +52,7 @@ final class OrdinaryDay {
         deploy();
         workQuietly(quiet);
         workTogether();
-        restartReplicas();
+        restartReplicas(quiet.dividedBy(10));
         workTogether();
         fleet.step("stop", programs, Program::stop);
     }
@@ -125,7 +125,7 @@ final class OrdinaryDay {
     }
 
     /** The manual's rolling restart. A lock that is lost here shows when its program stops. */
-    private void restartReplicas() throws Exception {
+    private void restartReplicas(Duration pause) throws Exception {
         fleet.assertNoErrors("the rolling restart");
         int leader = status().getInteger("leader");
         for (int id : CellProcesses.ALL.stream()
@@ -138,6 +138,7 @@ final class OrdinaryDay {
             cell.processes.start(id);
             cell.awaitReady();
             fleet.excuseErrors();
+workQuietly(pause);
         }
         fleet.step("connect", programs, Program::connect);
     }
