@@ -3,8 +3,10 @@ package io.lockservice;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -32,14 +34,44 @@ public interface AsyncLockService {
     /** Requests a lock with a time limit, like {@link LockService#tryLock}. */
     CompletableFuture<Hold> requestLock(String name, Duration wait, LockOption... options);
 
+    /** See {@link LockService#lockAll}. */
+    default CompletableFuture<Hold> requestLocks(Collection<String> names, LockOption... options) {
+        throw Providers.missing(this);
+    }
+
+    /** See {@link LockService#tryLockAll}. */
+    default CompletableFuture<Hold> requestLocks(Collection<String> names, Duration wait, LockOption... options) {
+        throw Providers.missing(this);
+    }
+
     /**
      * Makes this program a candidate in an election, like {@link LockService#elect}. The future completes when the candidacy has ended.
      * Cancel it to end the candidacy. A failure is also logged.
      */
     CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work, LockOption... options);
 
+    /** The same without options, for a trailing lambda of Kotlin. */
+    default CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work) {
+        return startCandidacy(name, work, new LockOption[0]);
+    }
+
+    /** The same for a trailing lambda, with options. */
+    default CompletableFuture<Void> startCandidacy(String name, List<LockOption> options, LeaderWork<?> work) {
+        return startCandidacy(name, work, options.toArray(LockOption[]::new));
+    }
+
+    /** See {@link LockService#ownShards}. */
+    default CompletableFuture<Shards> ownShards(String directory, int count, Shards.Work work, LockOption... options) {
+        throw Providers.missing(this);
+    }
+
     /** See {@link LockService#leader}. */
     CompletableFuture<Optional<Leader>> leader(String name);
+
+    /** See {@link LockService#watchLeader}. */
+    default CompletableFuture<Subscription> watchLeader(String name, Listener<Optional<Leader>> listener) {
+        throw Providers.missing(this);
+    }
 
     /** See {@link LockService#read}. */
     CompletableFuture<Optional<CellFile>> read(String name);
@@ -61,14 +93,30 @@ public interface AsyncLockService {
     /** See {@link LockService#watch}. */
     CompletableFuture<Subscription> watch(String name, Listener<Optional<CellFile>> listener);
 
+    /** See {@link LockService#watchDirectory}. */
+    default CompletableFuture<Subscription> watchDirectory(
+            String directory, Listener<SortedMap<String, CellFile>> listener) {
+        throw Providers.missing(this);
+    }
+
     /** See {@link LockService#register}. */
     CompletableFuture<Registration> register(String service, Endpoint endpoint);
+
+    /** See {@link LockService#register(String, Endpoint, InstanceOption...)}. */
+    default CompletableFuture<Registration> register(String service, Endpoint endpoint, InstanceOption... options) {
+        throw Providers.missing(this);
+    }
 
     /** See {@link LockService#resolve}. */
     CompletableFuture<List<Endpoint>> resolve(String service, String... tags);
 
     /** See {@link LockService#follow}. */
     CompletableFuture<Subscription> follow(String service, Listener<List<Endpoint>> listener, String... tags);
+
+    /** The same without tags, for a trailing lambda of Kotlin. */
+    default CompletableFuture<Subscription> follow(String service, Listener<List<Endpoint>> listener) {
+        return follow(service, listener, new String[0]);
+    }
 
     /** See {@link LockService#request}. */
     CompletableFuture<String> request(String method, String path, String json, WriteOption... options);

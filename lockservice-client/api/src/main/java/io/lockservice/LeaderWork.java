@@ -6,10 +6,11 @@ package io.lockservice;
  * @param <E> the checked exception of the work, if it has one
  */
 @FunctionalInterface
-public interface LeaderWork<E extends Exception> {
+public interface LeaderWork<E extends Exception> extends AnyLeaderWork {
     /**
      * Does the leader's work. The leadership ends when this method returns or throws, so do not return while other threads are still
      * working as the leader. If the leadership is lost, return promptly. The client closes {@code hold} afterwards.
      */
+    @Override
     void lead(Hold hold) throws E, InterruptedException;
 }

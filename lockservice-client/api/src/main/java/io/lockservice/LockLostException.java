@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code lock-lost} if {@link Hold#close} threw this exception;
- *   <li>{@code sequencer-invalid} if the cell refused a fenced write.
+ *   <li>{@code sequencer-invalid} if the cell or a {@link Fence} refused a fenced write.
  * </ul>
  *
  * <p>Not to be confused with {@code LostLockException}, which belongs to the lower-level {@code LockServiceClient} API.

@@ -32,4 +32,20 @@ public interface LockOption {
     static LockOption retryOnError() {
         return new Options.RetryOnError();
     }
+
+    /**
+     * Makes the name a semaphore, and takes one of its permits: 1 to 1,000. While it is in use, a call with another count fails with
+     * {@code permits-differ}. A plain lock of that name excludes no permit.
+     */
+    static LockOption permits(int count) {
+        return new Options.Permits(count);
+    }
+
+    /**
+     * Lets a thread take a lock that it holds already. The inner hold is a view of the outer one, and only the outer one releases. Pass the
+     * option to both calls: the inner one then throws {@link LockLostException} after a loss. A shared lock cannot become exclusive.
+     */
+    static LockOption reentrant() {
+        return new Options.Reentrant();
+    }
 }

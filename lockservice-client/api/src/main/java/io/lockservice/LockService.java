@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.lockservice.spi.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The locks, elections, files and services of a cell. Create one per program, and share it between threads.
@@ -51,7 +53,7 @@ public interface LockService extends AutoCloseable {
      * <p>Programs get the lock in the order of their arrival. The threads of one program queue among themselves, and enter the cell's queue
      * one at a time. Once this client has reached the cell, the call keeps waiting through outages.
      *
-     * <p>Locks are not reentrant: this call fails if the calling thread has already taken the same lock, in any mode, and still holds it.
+     * <p>Without {@link LockOption#reentrant}, this call fails if the calling thread has taken the same lock, and still holds it.
      * If you expect another thread to close that hold, wait with {@link #tryLock} or {@link #async()}, which skip this check.
      *
      * @param name the name of a node, such as {@code /ls/local/app/nightly}. The node need not exist
@@ -66,6 +68,22 @@ public interface LockService extends AutoCloseable {
      * @throws UnavailableException if the cell has not answered about two seconds after the end of {@code wait}
      */
     Hold tryLock(String name, Duration wait, LockOption... options) throws InterruptedException;
+
+    /**
+     * Waits until this program holds all these locks. It takes them in the order of their names, so two such calls cannot deadlock.
+     *
+     * <p>The hold is lost if any of the locks is. Its token is good for the resources of all. Its sequencer proves only the last lock: it
+     * stays valid for a while if an operator releases another one.
+     */
+    default Hold lockAll(Collection<String> names, LockOption... options) throws InterruptedException {
+        throw Providers.missing(this);
+    }
+
+    /** Same as {@link #lockAll}, with a limit like that of {@link #tryLock}. After a failure, the client releases all. */
+    default Hold tryLockAll(Collection<String> names, Duration wait, LockOption... options)
+            throws InterruptedException {
+        throw Providers.missing(this);
+    }
 
     /**
      * Makes this program a candidate in an election, and runs {@code work} each time it wins. This call blocks until the candidacy ends.
@@ -97,11 +115,49 @@ public interface LockService extends AutoCloseable {
     <E extends Exception> void elect(String name, LeaderWork<E> work, LockOption... options)
             throws E, InterruptedException;
 
+    /** Same as {@link #elect(String, LeaderWork, LockOption...)} without options. */
+    default <E extends Exception> void elect(String name, LeaderWork<E> work) throws E, InterruptedException {
+        elect(name, work, new LockOption[0]);
+    }
+
+    /** The same for a trailing lambda of Kotlin. */
+    default void elect(String name, AnyLeaderWork work) throws Exception {
+        elect(name, work::lead, new LockOption[0]);
+    }
+
+    /** The same for a trailing lambda, with options. */
+    default void elect(String name, List<LockOption> options, AnyLeaderWork work) throws Exception {
+        elect(name, work::lead, options.toArray(LockOption[]::new));
+    }
+
     /**
-     * Returns the leader of an election, or the first holder of a lock; empty if there is none. You cannot use {@link #watch} to follow the
-     * leader, because a watch reports only a file's content.
+     * Joins a group of programs that split {@code count} shards evenly, and runs {@code work} for each shard of this program. Each shard is
+     * an election with {@link LockOption#retryOnError}, named {@code DIRECTORY/shards/NUMBER}.
+     *
+     * <p>This call returns when the program is a member, or else after the timeout. The client then keeps trying.
+     *
+     * @param count 1 to 1,024
+     * @throws CellException {@code shards-differ} if the group has another count
+     */
+    default Shards ownShards(String directory, int count, Shards.Work work, LockOption... options)
+            throws InterruptedException {
+        throw Providers.missing(this);
+    }
+
+    /** The same without options, for a trailing lambda of Kotlin. */
+    default Shards ownShards(String directory, int count, Shards.Work work) throws InterruptedException {
+        return ownShards(directory, count, work, new LockOption[0]);
+    }
+
+    /**
+     * Returns the leader of an election, or the first holder of a lock; empty if there is none. See also {@link #watchLeader}.
      */
     Optional<Leader> leader(String name) throws InterruptedException;
+
+    /** Calls {@code listener} with what {@link #leader} returns, now and after each change. The guarantees of {@link #watch} apply. */
+    default Subscription watchLeader(String name, Listener<Optional<Leader>> listener) throws InterruptedException {
+        throw Providers.missing(this);
+    }
 
     /** Returns the file's current content; empty if the file does not exist. */
     Optional<CellFile> read(String name) throws InterruptedException;
@@ -147,6 +203,15 @@ public interface LockService extends AutoCloseable {
     Subscription watch(String name, Listener<Optional<CellFile>> listener) throws InterruptedException;
 
     /**
+     * Same as {@link #watch}, for all files below a directory, by their names relative to it. The map is empty while the directory is
+     * missing. The changes of a transaction appear together. The client keeps all these files in memory.
+     */
+    default Subscription watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener)
+            throws InterruptedException {
+        throw Providers.missing(this);
+    }
+
+    /**
      * Registers an instance of a service, and waits until other programs can find it. The instance stays registered until you close the
      * returned {@link Registration}. If the cell drops the instance, during an outage for example, the client registers it again.
      *
@@ -163,6 +228,12 @@ public interface LockService extends AutoCloseable {
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
+    /** The same for an instance that starts as down, or has a check. This call does not wait until the instance is up. */
+    default Registration register(String service, Endpoint endpoint, InstanceOption... options)
+            throws InterruptedException {
+        throw Providers.missing(this);
+    }
+
     /** Asks the cell for the instances of a service that are up and have all these tags. */
     List<Endpoint> resolve(String service, String... tags) throws InterruptedException;
 
@@ -171,6 +242,11 @@ public interface LockService extends AutoCloseable {
      * apply. The listener is not called during an outage, so the program keeps its last list.
      */
     Subscription follow(String service, Listener<List<Endpoint>> listener, String... tags) throws InterruptedException;
+
+    /** The same without tags, for a trailing lambda of Kotlin. */
+    default Subscription follow(String service, Listener<List<Endpoint>> listener) throws InterruptedException {
+        return follow(service, listener, new String[0]);
+    }
 
     /**
      * Sends any other request of the HTTP API, with the same retries. The request has no session.
@@ -182,6 +258,11 @@ public interface LockService extends AutoCloseable {
      * @return the body of the reply
      */
     String request(String method, String path, String json, WriteOption... options) throws InterruptedException;
+
+    /** Tells {@code observer} of later calls and of the connection, until you close the result. Does not block. */
+    default Subscription observe(CellObserver observer) {
+        throw Providers.missing(this);
+    }
 
     /** Returns a view of this client whose calls return futures and never block. */
     AsyncLockService async();
@@ -266,6 +347,14 @@ public interface LockService extends AutoCloseable {
         public Builder bearerTokenFile(Path file) {
             settings.remove(Setting.BEARER_TOKEN);
             return set(Setting.BEARER_TOKEN_FILE, file);
+        }
+
+        /**
+         * Sets the directory of all names that do not begin with a slash, such as {@code /ls/local/app}. The default is the system
+         * property {@code lockservice.base-directory}. It does not apply to services, or to the path of a {@code request}.
+         */
+        public Builder baseDirectory(String directory) {
+            return set(Setting.BASE_DIRECTORY, directory);
         }
 
         /** The name that others see beside this program's locks; default {@code java}. */

@@ -22,4 +22,10 @@ final class Providers {
                         + " files in META-INF/services"))
                 .get();
     }
+
+    /** The failure of a method that is newer than a program's own implementation of an interface. */
+    static UnsupportedOperationException missing(Object implementation) {
+        return new UnsupportedOperationException(
+                implementation.getClass().getName() + " does not implement this method");
+    }
 }

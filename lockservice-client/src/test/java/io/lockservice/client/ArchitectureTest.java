@@ -62,6 +62,9 @@ class ArchitectureTest {
     static final ArchRule NO_OTHER_PACKAGE_USES_AN_ADAPTER = noClasses()
             .that()
             .resideOutsideOfPackages(ADAPTERS)
+            // It uses only the guard, which needs no optional library.
+            .and()
+            .doNotHaveSimpleName("ClientFence")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(ADAPTERS);
@@ -70,6 +73,9 @@ class ArchitectureTest {
     static final ArchRule THE_CLIENT_NEEDS_FEW_LIBRARIES = classes()
             .that()
             .resideOutsideOfPackages(ADAPTERS)
+            // It uses only the guard, which needs no optional library.
+            .and()
+            .doNotHaveSimpleName("ClientFence")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(

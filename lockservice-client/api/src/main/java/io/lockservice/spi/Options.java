@@ -1,11 +1,13 @@
 package io.lockservice.spi;
 
+import io.lockservice.InstanceOption;
 import io.lockservice.LockOption;
 import io.lockservice.UnknownOutcomeException;
 import io.lockservice.WriteOption;
 import java.time.Duration;
+import java.util.Map;
 
-/** The values of {@link LockOption} and {@link WriteOption}, for the client to read. */
+/** The values of {@link LockOption}, {@link InstanceOption} and {@link WriteOption}, for the client to read. */
 public final class Options {
     private Options() {}
 
@@ -18,6 +20,14 @@ public final class Options {
     public record LockDelay(Duration delay) implements LockOption {}
 
     public record RetryOnError() implements LockOption {}
+
+    public record Permits(int count) implements LockOption {}
+
+    public record Reentrant() implements LockOption {}
+
+    public record Down(String reason) implements InstanceOption {}
+
+    public record Check(Map<String, Object> fields) implements InstanceOption {}
 
     public record IfVersion(String version) implements WriteOption {}
 

@@ -1,6 +1,9 @@
 package io.lockservice.spi;
 
+import io.lockservice.Fence;
 import io.lockservice.LockService;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 
 /** A factory for {@link LockService} clients. Implementations are found with {@link java.util.ServiceLoader}. */
@@ -11,4 +14,14 @@ public interface Provider {
      * @throws IllegalArgumentException if a setting cannot be used
      */
     LockService connect(Map<Setting, String> settings);
+
+    /** See {@link Fence#inMemory}. */
+    default Fence fence() {
+        throw new UnsupportedOperationException("this client has no fences; use the same version of all its jars");
+    }
+
+    /** See {@link Fence#inFile}. */
+    default Fence fence(Path file) throws IOException {
+        throw new UnsupportedOperationException("this client has no fences; use the same version of all its jars");
+    }
 }

@@ -25,7 +25,10 @@ public enum Setting {
     /** How long a call tries to reach the cell. */
     TIMEOUT("", ""),
     /** The percentage by which the client shortens a lease to allow for clock drift. */
-    DRIFT_PERCENT("", "");
+    DRIFT_PERCENT("", ""),
+
+    /** The directory of the names that do not begin with a slash. */
+    BASE_DIRECTORY("lockservice.base-directory", "");
 
     private final String property;
     private final String variable;

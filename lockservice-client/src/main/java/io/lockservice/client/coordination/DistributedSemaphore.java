@@ -7,10 +7,13 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.lock.LockWait;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A semaphore with a fixed number of permits shared by all programs. The semaphore keeps its nodes in the directory {@code name}. Each
@@ -53,10 +56,34 @@ public final class DistributedSemaphore {
      *     fail with {@code permits-differ}
      */
     public static DistributedSemaphore of(Session session, String name, int permits) {
+        return new DistributedSemaphore(
+                session, new SemaphoreNodes(Checked.nodeName("a semaphore", name), checkedPermits(permits)));
+    }
+
+    /**
+     * Returns the number, or throws if no semaphore can have it.
+     *
+     * @hidden
+     */
+    public static int checkedPermits(int permits) {
         if (permits < 1 || permits > MAX_PERMITS) {
             throw new IllegalArgumentException("permits must be 1 to " + MAX_PERMITS + ", not " + permits);
         }
-        return new DistributedSemaphore(session, new SemaphoreNodes(Checked.nodeName("a semaphore", name), permits));
+        return permits;
+    }
+
+    /**
+     * A permit, for a wait that outlasts its session.
+     *
+     * @hidden
+     */
+    public static LockWait.Wanted wanted(String name, int permits, LockOptions how, LongUnaryOperator stopMarginMs) {
+        return new LockWait.Wanted(
+                Checked.nodeName("a semaphore", name),
+                (session, left) ->
+                        of(session, name, permits).request(new PermitOptions(left, how.note(), how.lockDelayMs())),
+                stopMarginMs,
+                null);
     }
 
     /** Acquires a permit, with the wait time in {@code options}. {@link PermitRequest#held} lists the failures. */

@@ -9,11 +9,14 @@ import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +56,8 @@ public final class Retries {
     private long firstOutageWarningNanos;
     private long answers;
     private long lastAnswerMs;
+    private @Nullable Boolean isConnected;
+    private final List<Consumer<Boolean>> connectionListeners = new ArrayList<>();
     private @Nullable Throwable outage;
     private @Nullable LockServiceException refusedIdentity;
 
@@ -76,12 +81,34 @@ public final class Retries {
     public void answered(long tookMs) {
         identityAccepted();
         outage = null;
+        connected(true);
         lastAnswerMs = tookMs < 0 ? lastAnswerMs : tookMs;
     }
 
     /** A call has failed at all replicas. */
     public void metOutage(@Nullable Throwable lastFailure) {
         outage = lastFailure;
+        connected(false);
+    }
+
+    /** Tells {@code listener} whether the cell answers: now if that is known, and after each change. */
+    public void addConnectionListener(Consumer<Boolean> listener) {
+        connectionListeners.add(listener);
+        if (isConnected != null) {
+            listener.accept(isConnected);
+        }
+    }
+
+    /** Undoes {@link #addConnectionListener}. */
+    public void removeConnectionListener(Consumer<Boolean> listener) {
+        connectionListeners.remove(listener);
+    }
+
+    private void connected(boolean now) {
+        if (isConnected == null || isConnected != now) {
+            isConnected = now;
+            connectionListeners.forEach(each -> each.accept(now));
+        }
     }
 
     /** Why the cell does not answer; null if no call has failed at all replicas since its last answer. */

@@ -207,13 +207,17 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Runs {@code task} when this hold is released or lost, or at once if that has already happened. Only the recipe that acquired the lock
-     * may call this method, and only on the client's event loop.
+     * Runs {@code task} when this hold is released or lost, or at once if that has already happened. Recipes call this method,
+     * and only on the client's event loop.
      *
      * @hidden
      */
     public void atEnd(Runnable task) {
-        onHoldEnded = task;
+        Runnable earlier = onHoldEnded;
+        onHoldEnded = () -> {
+            earlier.run();
+            task.run();
+        };
         if (isReleaseOrLossProcessed) {
             task.run();
         }

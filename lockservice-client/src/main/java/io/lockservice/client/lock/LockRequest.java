@@ -178,7 +178,7 @@ public final class LockRequest extends PendingLock {
      * tell whether both come from the same thread or task, unless they identify it with {@link LockOptions#withActor}.
      */
     private void logLongLocalWait() {
-        if (state == State.QUEUED_LOCALLY) {
+        if (state == State.QUEUED_LOCALLY && options.actor().isEmpty()) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "a request for " + name

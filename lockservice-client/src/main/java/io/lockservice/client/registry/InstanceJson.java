@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts instances to and from the form that the HTTP API has. Public for {@code lockctl}.
@@ -41,7 +42,7 @@ public final class InstanceJson {
     }
 
     /** An instance that is up has no status, so that a cell without statuses accepts it. */
-    static Operation register(String service, String id, Instance instance, Health health) {
+    static Operation register(String service, String id, Instance instance, Health health, @Nullable JsonObject check) {
         JsonObject body = new JsonObject()
                 .put("address", instance.address())
                 .put("port", instance.port())
@@ -50,6 +51,9 @@ public final class InstanceJson {
                 .put("weight", instance.weight());
         if (!health.isUp()) {
             body.put("status", health.status().label()).put("reason", health.reason());
+        }
+        if (check != null) {
+            body.put("check", check);
         }
         return ServiceApi.registerInstance(service, id, body).operation();
     }

@@ -15,6 +15,7 @@ import io.lockservice.client.calls.Raw;
 import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Registers instances of services and resolves services by name. One registry per process is enough. Thread-safe; only
@@ -121,10 +123,16 @@ public final class NameRegistry implements AutoCloseable {
      * left out of lookups until you {@linkplain Registration#report report} it as up.
      */
     public Registration register(String service, String id, Instance instance, Health health) {
+        return register(service, id, instance, health, null);
+    }
+
+    /** The same with a {@code check} that the cell runs, in the form of the HTTP API; null for none. */
+    public Registration register(
+            String service, String id, Instance instance, Health health, @Nullable JsonObject check) {
         InstanceJson.check(service);
         InstanceJson.check(id);
         Registration registration =
-                new Registration(this, client, sessionKeeper, new Entry(service, id), instance, health);
+                new Registration(this, client, sessionKeeper, new Entry(service, id), instance, health, check);
         synchronized (registrations) {
             registration.startAfterRemovalOf(registrationsBeingRemoved.get(registration.key()));
             if (closed || registrations.putIfAbsent(registration.key(), registration) != null) {

@@ -21,6 +21,7 @@ import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.observe.Listeners;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -94,6 +95,7 @@ public final class Registration {
     private final Loop loop;
     private final SessionKeeper sessionKeeper;
     private final NameRegistry.Entry entry;
+    private final @Nullable JsonObject check;
     private final Backoff backoff;
     private final Listeners<RegistrationListener> listeners = new Listeners<>("a listener of a registration");
     private final List<Promise<Void>> waitingCallers = new ArrayList<>();
@@ -143,7 +145,9 @@ public final class Registration {
             SessionKeeper sessionKeeper,
             NameRegistry.Entry entry,
             Instance instance,
-            Health health) {
+            Health health,
+            @Nullable JsonObject check) {
+        this.check = check;
         this.registry = registry;
         this.client = client;
         this.backoff = client.retries().backoff(FIRST_RETRY_PAUSE_MS, MAX_RETRY_PAUSE_MS);
@@ -356,11 +360,12 @@ public final class Registration {
 
     /**
      * Whether the entry in the cell differs from what this program has stored. The health is not compared if the cell shows the instance as
-     * draining, because an operator can set that status regardless of what this program has reported.
+     * draining, because an operator can set that status regardless of what this program has reported. A check can change it too.
      */
-    private static boolean differsFromStored(ServiceInstance entryInCell, EntryContent stored) {
+    private boolean differsFromStored(ServiceInstance entryInCell, EntryContent stored) {
         return !entryInCell.instance().equals(stored.instance())
-                || (entryInCell.health().status() != Health.Status.DRAINING
+                || (check == null
+                        && entryInCell.health().status() != Health.Status.DRAINING
                         && !entryInCell.health().equals(stored.health()));
     }
 
@@ -405,7 +410,7 @@ public final class Registration {
             } else {
                 EntryContent next = contentToSend();
                 send(new RegisterAttempt(
-                        session, next, InstanceJson.register(service(), id(), next.instance(), next.health())));
+                        session, next, InstanceJson.register(service(), id(), next.instance(), next.health(), check)));
             }
         });
     }

@@ -4,20 +4,25 @@ import io.lockservice.AsyncLockService;
 import io.lockservice.CellFile;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
+import io.lockservice.InstanceOption;
 import io.lockservice.Leader;
 import io.lockservice.LeaderWork;
 import io.lockservice.Listener;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.Registration;
+import io.lockservice.Shards;
 import io.lockservice.Subscription;
 import io.lockservice.WriteOption;
 import io.lockservice.client.internal.log.PlainLog;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The calls with futures. Each copies its arrays at once, because the caller may change them before the loop reads them. */
 record AsyncService(Calls calls, Locks locks, Files files, Services services) implements AsyncLockService {
@@ -26,20 +31,46 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
     @Override
     public CompletableFuture<Hold> requestLock(String name, LockOption... options) {
         List<LockOption> all = List.of(options);
-        return calls.futureResource(() -> locks.lock(name, null, all).map(hold -> hold));
+        return calls.futureResource(
+                "lock",
+                name,
+                () -> locks.lock(name, null, LockKind.of(all, LockKind.Use.FUTURE))
+                        .map(hold -> hold));
     }
 
     @Override
     public CompletableFuture<Hold> requestLock(String name, Duration wait, LockOption... options) {
         List<LockOption> all = List.of(options);
         return calls.futureResource(
-                () -> locks.lock(name, Objects.requireNonNull(wait), all).map(hold -> hold));
+                "tryLock",
+                name,
+                () -> locks.lock(name, Objects.requireNonNull(wait), LockKind.of(all, LockKind.Use.FUTURE))
+                        .map(hold -> hold));
+    }
+
+    @Override
+    public CompletableFuture<Hold> requestLocks(Collection<String> names, LockOption... options) {
+        return takeAll(List.copyOf(names), null, List.of(options));
+    }
+
+    @Override
+    public CompletableFuture<Hold> requestLocks(Collection<String> names, Duration wait, LockOption... options) {
+        return takeAll(List.copyOf(names), Objects.requireNonNull(wait), List.of(options));
+    }
+
+    private CompletableFuture<Hold> takeAll(List<String> names, @Nullable Duration wait, List<LockOption> options) {
+        return calls.futureResource(
+                wait == null ? "lockAll" : "tryLockAll",
+                String.join(", ", names),
+                () -> locks.lockAll(names, wait, LockKind.of(options, LockKind.Use.SEVERAL))
+                        .map(hold -> hold));
     }
 
     @Override
     public CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work, LockOption... options) {
         List<LockOption> all = List.of(options);
-        CompletableFuture<Void> ended = calls.futureResource(() -> new Candidacy(locks, name, work, all).begin());
+        CompletableFuture<Void> ended = calls.futureResource(
+                "elect", name, () -> Candidacy.of(locks, name, work, all).begin());
         // Programs often drop this future.
         CompletableFuture<Void> unused = ended.whenComplete((done, failure) -> {
             if (failure != null && !ended.isCancelled()) {
@@ -50,58 +81,85 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
     }
 
     @Override
+    public CompletableFuture<Shards> ownShards(String directory, int count, Shards.Work work, LockOption... options) {
+        List<LockOption> all = List.of(options);
+        return calls.futureResource(
+                "ownShards",
+                directory,
+                () -> new ClientShards(locks, services.sessions(), directory, count, work, all).begin());
+    }
+
+    @Override
     public CompletableFuture<Optional<Leader>> leader(String name) {
-        return calls.future(() -> locks.leader(name));
+        return calls.future("leader", name, () -> locks.leader(name));
+    }
+
+    @Override
+    public CompletableFuture<Subscription> watchLeader(String name, Listener<Optional<Leader>> listener) {
+        return calls.futureResource("watchLeader", name, () -> new LeaderWatch(locks, name, listener).begin());
     }
 
     @Override
     public CompletableFuture<Optional<CellFile>> read(String name) {
-        return calls.future(() -> files.read(name));
+        return calls.future("read", name, () -> files.read(calls.fullName(name)));
     }
 
     @Override
     public CompletableFuture<String> write(String name, byte[] content, WriteOption... options) {
         byte[] copy = content.clone();
         List<WriteOption> all = List.of(options);
-        return calls.future(() -> files.write(name, copy, all));
+        return calls.future("write", name, () -> files.write(calls.fullName(name), copy, all));
     }
 
     @Override
     public CompletableFuture<List<String>> list(String directory) {
-        return calls.future(() -> files.list(directory));
+        return calls.future("list", directory, () -> files.list(calls.fullName(directory)));
     }
 
     @Override
     public CompletableFuture<Boolean> delete(String name, WriteOption... options) {
         List<WriteOption> all = List.of(options);
-        return calls.future(() -> files.delete(name, all));
+        return calls.future("delete", name, () -> files.delete(calls.fullName(name), all));
     }
 
     @Override
     public CompletableFuture<Subscription> watch(String name, Listener<Optional<CellFile>> listener) {
-        return calls.futureResource(() -> files.watch(name, listener));
+        return calls.futureResource("watch", name, () -> files.watch(calls.fullName(name), listener));
+    }
+
+    @Override
+    public CompletableFuture<Subscription> watchDirectory(
+            String directory, Listener<SortedMap<String, CellFile>> listener) {
+        return calls.futureResource(
+                "watchDirectory", directory, () -> files.watchDirectory(calls.fullName(directory), listener));
     }
 
     @Override
     public CompletableFuture<Registration> register(String service, Endpoint endpoint) {
-        return calls.futureResource(() -> services.register(service, endpoint));
+        return register(service, endpoint, new InstanceOption[0]);
+    }
+
+    @Override
+    public CompletableFuture<Registration> register(String service, Endpoint endpoint, InstanceOption... options) {
+        List<InstanceOption> all = List.of(options);
+        return calls.futureResource("register", service, () -> services.register(service, endpoint, all));
     }
 
     @Override
     public CompletableFuture<List<Endpoint>> resolve(String service, String... tags) {
         List<String> all = List.of(tags);
-        return calls.future(() -> services.resolve(service, all));
+        return calls.future("resolve", service, () -> services.resolve(service, all));
     }
 
     @Override
     public CompletableFuture<Subscription> follow(String service, Listener<List<Endpoint>> listener, String... tags) {
         List<String> all = List.of(tags);
-        return calls.futureResource(() -> services.follow(service, listener, all));
+        return calls.futureResource("follow", service, () -> services.follow(service, listener, all));
     }
 
     @Override
     public CompletableFuture<String> request(String method, String path, String json, WriteOption... options) {
         List<WriteOption> all = List.of(options);
-        return calls.future(() -> files.request(method, path, json, all));
+        return calls.future("request", "", () -> files.request(method, path, json, all));
     }
 }

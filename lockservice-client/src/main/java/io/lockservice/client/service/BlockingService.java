@@ -2,29 +2,30 @@ package io.lockservice.client.service;
 
 import io.lockservice.AsyncLockService;
 import io.lockservice.CellFile;
+import io.lockservice.CellObserver;
 import io.lockservice.CellTransaction;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
+import io.lockservice.InstanceOption;
 import io.lockservice.Leader;
 import io.lockservice.LeaderWork;
 import io.lockservice.Listener;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.Registration;
+import io.lockservice.Shards;
 import io.lockservice.Subscription;
 import io.lockservice.WriteOption;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,23 +39,33 @@ final class BlockingService implements LockService {
     private final boolean ownsClient;
     private final Supplier<Future<Void>> closer = this::clientCloses;
 
-    /** The holds that threads have waited for, until they are closed or lost. Confined to the loop. */
-    private final Map<Taken, Hold> taken = new HashMap<>();
+    private final HoldsOfThreads threads;
 
     /** Null until the close begins. Confined to the loop. */
     private @Nullable Future<Void> closed;
 
-    private record Taken(Thread thread, String name) {}
-
     BlockingService(LockServiceClient client, SessionOptions options, boolean ownsClient) {
+        this(client, options, ownsClient, "");
+    }
+
+    BlockingService(LockServiceClient client, SessionOptions options, boolean ownsClient, String baseDirectory) {
         client.checkOpen();
-        this.calls = new Calls(client);
+        this.calls = new Calls(client, baseDirectory);
         this.sessions = new SessionKeeper(client, options);
         this.locks = new Locks(calls, sessions);
+        this.threads = new HoldsOfThreads(locks);
         this.files = new Files(calls, sessions);
         this.services = new Services(calls, options);
         this.ownsClient = ownsClient;
         client.addCloser(closer);
+    }
+
+    LockServiceClient client() {
+        return calls.client;
+    }
+
+    SessionOptions sessionOptions() {
+        return services.sessions();
     }
 
     @Override
@@ -68,30 +79,36 @@ final class BlockingService implements LockService {
     }
 
     private Hold take(String name, @Nullable Duration wait, List<LockOption> options) throws InterruptedException {
-        Taken key = new Taken(Thread.currentThread(), name);
-        return calls.awaitResource(() -> {
-            // On the loop, a hold that an interrupt has discarded is closed by now.
-            Hold earlier = taken.get(key);
-            if (wait == null && earlier != null && earlier.isHeld()) {
-                throw new LockServiceException(
-                        ProblemCode.DEADLOCK.label(),
-                        "this thread holds " + name + " already, and would wait for itself: locks are not reentrant");
-            }
-            return locks.lock(name, wait, options).map(hold -> {
-                taken.put(key, hold);
-                hold.takenBy(key.thread());
-                hold.atEnd(() -> taken.remove(key, hold));
-                return hold;
-            });
-        });
+        Thread thread = Thread.currentThread();
+        return calls.awaitResource(
+                wait == null ? "lock" : "tryLock", name, () -> threads.lock(thread, name, wait, options));
+    }
+
+    @Override
+    public Hold lockAll(Collection<String> names, LockOption... options) throws InterruptedException {
+        return takeAll(List.copyOf(names), null, List.of(options));
+    }
+
+    @Override
+    public Hold tryLockAll(Collection<String> names, Duration wait, LockOption... options) throws InterruptedException {
+        return takeAll(List.copyOf(names), Objects.requireNonNull(wait), List.of(options));
+    }
+
+    private Hold takeAll(List<String> names, @Nullable Duration wait, List<LockOption> options)
+            throws InterruptedException {
+        Thread thread = Thread.currentThread();
+        return calls.awaitResource(
+                wait == null ? "lockAll" : "tryLockAll",
+                String.join(", ", names),
+                () -> threads.lockAll(thread, names, wait, options));
     }
 
     @Override
     public <E extends Exception> void elect(String name, LeaderWork<E> work, LockOption... options)
             throws InterruptedException {
-        Candidacy candidacy = new Candidacy(locks, name, work, List.of(options));
+        Candidacy candidacy = Candidacy.of(locks, name, work, List.of(options));
         try {
-            calls.awaitResource(candidacy::begin);
+            calls.awaitResource("elect", name, candidacy::begin);
         } catch (InterruptedException e) {
             // The caller may go on to close what the work uses.
             calls.client.closing().close("the candidacy for " + name, candidacy::end);
@@ -100,29 +117,44 @@ final class BlockingService implements LockService {
     }
 
     @Override
+    public Shards ownShards(String directory, int count, Shards.Work work, LockOption... options)
+            throws InterruptedException {
+        List<LockOption> all = List.of(options);
+        return calls.awaitResource(
+                "ownShards",
+                directory,
+                () -> new ClientShards(locks, services.sessions(), directory, count, work, all).begin());
+    }
+
+    @Override
     public Optional<Leader> leader(String name) throws InterruptedException {
-        return calls.await(() -> locks.leader(name));
+        return calls.await("leader", name, () -> locks.leader(name));
+    }
+
+    @Override
+    public Subscription watchLeader(String name, Listener<Optional<Leader>> listener) throws InterruptedException {
+        return calls.awaitResource("watchLeader", name, () -> new LeaderWatch(locks, name, listener).begin());
     }
 
     @Override
     public Optional<CellFile> read(String name) throws InterruptedException {
-        return calls.await(() -> files.read(name));
+        return calls.await("read", name, () -> files.read(calls.fullName(name)));
     }
 
     @Override
     public String write(String name, byte[] content, WriteOption... options) throws InterruptedException {
         byte[] copy = content.clone();
-        return calls.await(() -> files.write(name, copy, List.of(options)));
+        return calls.await("write", name, () -> files.write(calls.fullName(name), copy, List.of(options)));
     }
 
     @Override
     public List<String> list(String directory) throws InterruptedException {
-        return calls.await(() -> files.list(directory));
+        return calls.await("list", directory, () -> files.list(calls.fullName(directory)));
     }
 
     @Override
     public boolean delete(String name, WriteOption... options) throws InterruptedException {
-        return calls.await(() -> files.delete(name, List.of(options)));
+        return calls.await("delete", name, () -> files.delete(calls.fullName(name), List.of(options)));
     }
 
     @Override
@@ -132,28 +164,47 @@ final class BlockingService implements LockService {
 
     @Override
     public Subscription watch(String name, Listener<Optional<CellFile>> listener) throws InterruptedException {
-        return calls.awaitResource(() -> files.watch(name, listener));
+        return calls.awaitResource("watch", name, () -> files.watch(calls.fullName(name), listener));
+    }
+
+    @Override
+    public Subscription watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener)
+            throws InterruptedException {
+        return calls.awaitResource(
+                "watchDirectory", directory, () -> files.watchDirectory(calls.fullName(directory), listener));
     }
 
     @Override
     public Registration register(String service, Endpoint endpoint) throws InterruptedException {
-        return calls.awaitResource(() -> services.register(service, endpoint));
+        return register(service, endpoint, new InstanceOption[0]);
+    }
+
+    @Override
+    public Registration register(String service, Endpoint endpoint, InstanceOption... options)
+            throws InterruptedException {
+        List<InstanceOption> all = List.of(options);
+        return calls.awaitResource("register", service, () -> services.register(service, endpoint, all));
     }
 
     @Override
     public List<Endpoint> resolve(String service, String... tags) throws InterruptedException {
-        return calls.await(() -> services.resolve(service, List.of(tags)));
+        return calls.await("resolve", service, () -> services.resolve(service, List.of(tags)));
     }
 
     @Override
     public Subscription follow(String service, Listener<List<Endpoint>> listener, String... tags)
             throws InterruptedException {
-        return calls.awaitResource(() -> services.follow(service, listener, List.of(tags)));
+        return calls.awaitResource("follow", service, () -> services.follow(service, listener, List.of(tags)));
     }
 
     @Override
     public String request(String method, String path, String json, WriteOption... options) throws InterruptedException {
-        return calls.await(() -> files.request(method, path, json, List.of(options)));
+        return calls.await("request", "", () -> files.request(method, path, json, List.of(options)));
+    }
+
+    @Override
+    public Subscription observe(CellObserver observer) {
+        return calls.observers.add(calls, observer);
     }
 
     @Override

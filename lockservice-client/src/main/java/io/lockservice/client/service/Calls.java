@@ -3,6 +3,7 @@ package io.lockservice.client.service;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
+import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
@@ -12,6 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class Calls {
     final LockServiceClient client;
     final Loop loop;
+    final CallObservers observers = new CallObservers();
+    private final String base;
 
     /** Frameworks find the application's classes through this loader. */
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -31,19 +35,40 @@ final class Calls {
     private boolean isClosing;
     private boolean isClosed;
 
-    Calls(LockServiceClient client) {
+    Calls(LockServiceClient client, String baseDirectory) {
+        this.base = baseDirectory.isEmpty() ? "" : baseDirectory.replaceFirst("/$", "") + "/";
+        if (!base.isEmpty()) {
+            Checked.nodeName("the base directory", base + "name");
+        }
         this.client = client;
         this.loop = client.loop();
     }
 
+    /** Puts the base directory before a relative name. The empty name is that directory. */
+    String fullName(String name) {
+        return name.startsWith("/") ? name : name.isEmpty() ? base.replaceFirst("/$", "") : base + name;
+    }
+
     /** Sends a read or a write, and blocks until it has ended. An interrupt cancels it, except for a leader that stops in order. */
-    <T> T await(Supplier<Pending<T>> request) throws InterruptedException {
-        return await(request, true);
+    <T> T await(String method, String name, Supplier<Pending<T>> request) throws InterruptedException {
+        return await(request, true, observers.started(method, name));
     }
 
     /** The same for what a closing service refuses: a lock, a candidacy, a watch or a registration. Any interrupt cancels it. */
-    <T> T awaitResource(Supplier<Pending<T>> call) throws InterruptedException {
-        return await(call, false);
+    <T> T awaitResource(String method, String name, Supplier<Pending<T>> call) throws InterruptedException {
+        return await(call, false, observers.started(method, name));
+    }
+
+    private <T> T await(Supplier<Pending<T>> call, boolean isRequest, Consumer<@Nullable Throwable> atEnd)
+            throws InterruptedException {
+        try {
+            T result = await(call, isRequest);
+            atEnd.accept(null);
+            return result;
+        } catch (Throwable failure) {
+            atEnd.accept(failure);
+            throw failure;
+        }
     }
 
     private <T> T await(Supplier<Pending<T>> call, boolean isRequest) throws InterruptedException {
@@ -84,13 +109,20 @@ final class Calls {
     }
 
     /** Sends a read or a write. The program cancels it by ending the future. */
-    <T> CompletableFuture<T> future(Supplier<Pending<T>> request) {
-        return new Call<T>(true, this::offLoop, Failures::translated).start(request);
+    <T> CompletableFuture<T> future(String method, String name, Supplier<Pending<T>> request) {
+        return future(request, true, observers.started(method, name));
     }
 
     /** The same for what a closing service refuses. */
-    <T> CompletableFuture<T> futureResource(Supplier<Pending<T>> call) {
-        return new Call<T>(false, this::offLoop, Failures::translated).start(call);
+    <T> CompletableFuture<T> futureResource(String method, String name, Supplier<Pending<T>> call) {
+        return future(call, false, observers.started(method, name));
+    }
+
+    private <T> CompletableFuture<T> future(
+            Supplier<Pending<T>> call, boolean isRequest, Consumer<@Nullable Throwable> atEnd) {
+        CompletableFuture<T> result = new Call<T>(isRequest, this::offLoop, Failures::translated).start(call);
+        CompletableFuture<T> unused = result.whenComplete((value, failure) -> atEnd.accept(failure));
+        return result;
     }
 
     /** Runs code that may block. */

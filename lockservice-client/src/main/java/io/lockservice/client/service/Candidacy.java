@@ -6,14 +6,12 @@ import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.UnavailableException;
 import io.lockservice.UnknownOutcomeException;
-import io.lockservice.api.LockMode;
 import io.lockservice.client.Pending;
 import io.lockservice.client.election.Campaign;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
-import io.lockservice.spi.Options;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
@@ -32,23 +30,23 @@ final class Candidacy implements Resource, Campaign.Work {
     private @Nullable ClientHold leading;
     private @Nullable Throwable thrownByWork;
 
-    Candidacy(Locks locks, String name, LeaderWork<?> work, List<LockOption> given) {
-        List<LockOption> ofLock = given.stream()
-                .filter(each -> !(each instanceof Options.RetryOnError))
-                .toList();
+    Candidacy(Locks locks, String name, LeaderWork<?> work, LockKind kind, Campaign.EndsAt endsAt) {
         this.calls = locks.calls();
-        this.name = Checked.nodeName("an election", name);
+        this.name = name;
         this.work = work;
-        this.options = Locks.options(ofLock);
-        if (options.mode() == LockMode.SHARED) {
-            throw new IllegalArgumentException("an election has one leader, so its lock cannot be shared");
-        }
+        this.options = kind.options();
         this.campaign = new Campaign(
                 locks.sessions(),
-                Locks.wanted(name, options),
-                ofLock.size() < given.size() ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR,
+                kind.wanted(Checked.nodeName("an election", calls.fullName(name))),
+                endsAt,
                 this,
                 LOG);
+    }
+
+    static Candidacy of(Locks locks, String name, LeaderWork<?> work, List<LockOption> given) {
+        LockKind kind = LockKind.of(given, LockKind.Use.ELECTION);
+        return new Candidacy(
+                locks, name, work, kind, kind.retriesOnError() ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR);
     }
 
     Pending<Void> begin() {
@@ -84,7 +82,7 @@ final class Candidacy implements Resource, Campaign.Work {
     @Override
     public Future<Boolean> lead(Campaign.Term term) {
         LeaderThread thread = new LeaderThread(term, calls.loop);
-        ClientHold hold = new ClientHold(calls, name, term.lock(), options.lockDelayMs(), thread);
+        ClientHold hold = new ClientHold(calls, name, term.lock(), null, options.lockDelayMs(), thread);
         leading = hold;
         hold.watch();
         calls.offLoop(() -> thread.run(() -> {

@@ -55,6 +55,10 @@ final class Changes<T> implements Subscription, Resource {
         });
     }
 
+    boolean isClosed() {
+        return isClosed;
+    }
+
     private void called() {
         isCalling = false;
         firstCall.tryComplete(this);

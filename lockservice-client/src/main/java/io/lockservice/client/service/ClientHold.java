@@ -2,11 +2,13 @@ package io.lockservice.client.service;
 
 import io.lockservice.Hold;
 import io.lockservice.LockLostException;
+import io.lockservice.api.LockMode;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.internal.Closing;
 import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.HeldLocks;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.time.Lease;
@@ -29,6 +31,8 @@ final class ClientHold implements Hold, Resource {
     private final Calls calls;
     private final String name;
     private final HeldLock lock;
+    private final @Nullable HeldLocks several;
+    private final List<HeldLock> all;
     private final Session session;
     private final long marginNanos;
     private final long lockDelayMs;
@@ -42,17 +46,25 @@ final class ClientHold implements Hold, Resource {
 
     // Confined to the loop.
     private Loop.@Nullable Timer timer;
-    private Runnable atEnd = () -> {};
+    private final Promise<Void> closed = Promise.promise();
     private @Nullable Thread taker;
     private final Promise<Void> gone = Promise.promise();
     private Future<Void> work = gone.future();
 
-    /** {@code leader} is null for a lock outside an election. */
-    ClientHold(Calls calls, String name, HeldLock lock, long lockDelayMs, @Nullable LeaderThread leader) {
+    /** {@code leader} is null for a lock outside an election. If there are {@code several} locks, {@code lock} is the last one. */
+    ClientHold(
+            Calls calls,
+            String name,
+            HeldLock lock,
+            @Nullable HeldLocks several,
+            long lockDelayMs,
+            @Nullable LeaderThread leader) {
         this.leader = leader;
         this.calls = calls;
         this.name = name;
         this.lock = lock;
+        this.several = several;
+        this.all = several == null ? List.of(lock) : several.all();
         this.session = lock.session();
         this.marginNanos = TimeUnit.MILLISECONDS.toNanos(Lease.stopMarginMs(session.leaseMs()));
         this.lockDelayMs = lockDelayMs;
@@ -73,15 +85,17 @@ final class ClientHold implements Hold, Resource {
         Future.join(gone.future(), leader == null ? gone.future() : leader.ended())
                 .onComplete(ignored -> calls.holds.remove(this));
         lookAtLease();
-        lock.onLost(reason -> lose(reason.detail()));
-        lock.atEnd(() -> {
-            session.removeListener(jeopardy);
-            gone.tryComplete();
-            if (timer != null) {
-                timer.cancel();
-            }
-            atEnd.run();
-        });
+        all.forEach(each -> each.onLost(reason -> lose(reason.detail())));
+        Future.join(all.stream()
+                        .map(each -> Future.future(end -> each.atEnd(end::complete)))
+                        .toList())
+                .onComplete(ended -> {
+                    session.removeListener(jeopardy);
+                    gone.tryComplete();
+                    if (timer != null) {
+                        timer.cancel();
+                    }
+                });
     }
 
     /** The thread that has waited for this lock, and probably works under it. On the loop. */
@@ -115,12 +129,22 @@ final class ClientHold implements Hold, Resource {
 
     /** Releases the lock in the cell. A later {@link #close} still reports the loss. */
     Future<Void> release() {
-        return lock.release();
+        return several == null ? lock.release() : several.release();
     }
 
-    /** Runs {@code task} when the lock is released or lost in the cell. On the loop. */
-    void atEnd(Runnable task) {
-        atEnd = task;
+    /** Completes on the loop when the lock is released or lost in the cell. */
+    Future<Void> gone() {
+        return gone.future();
+    }
+
+    /** Completes on the loop when the program has closed this hold. */
+    Future<Void> closed() {
+        return closed.future();
+    }
+
+    /** Whether this hold is open, and at least as strong as a lock in that mode. */
+    synchronized boolean covers(LockMode mode) {
+        return !isClosed && (lock.mode() == LockMode.EXCLUSIVE || mode == LockMode.SHARED);
     }
 
     private void lookAtLease() {
@@ -161,7 +185,7 @@ final class ClientHold implements Hold, Resource {
 
     private long remainingNanos() {
         long nanos = session.remainingNanos() - marginNanos;
-        if (lock.isOver()) {
+        if (all.stream().anyMatch(HeldLock::isOver)) {
             lose("its session has ended, or an operator has released it");
         } else if (nanos <= 0) {
             lose("the client could not renew its lease in time");
@@ -232,7 +256,7 @@ final class ClientHold implements Hold, Resource {
         calls.loop.after(session.remainingMs() + lockDelayMs, () -> {
             // A service that closes lets the lease run out instead.
             if (!calls.isClosing()) {
-                lock.release();
+                release();
             }
         });
     }
@@ -266,26 +290,33 @@ final class ClientHold implements Hold, Resource {
     @Override
     public void close() {
         remainingNanos();
-        String why;
-        synchronized (this) {
-            if (!markClosed()) {
-                return;
-            }
-            why = loss;
+        if (!markClosed()) {
+            return;
         }
-        if (why == null) {
+        if (isLost()) {
+            // The cell is probably away, so a wait would only delay the news.
+            release();
+            throwIfLost();
+        } else if (several == null) {
             lock.close();
         } else {
-            // The cell is probably away, so a wait would only delay the news.
-            lock.release();
-            throw new LockLostException("lock-lost", name + " was lost while this program used it: " + why, null);
+            several.close();
+        }
+    }
+
+    void throwIfLost() {
+        remainingNanos();
+        synchronized (this) {
+            if (loss != null) {
+                throw new LockLostException("lock-lost", name + " was lost while this program used it: " + loss, null);
+            }
         }
     }
 
     @Override
     public Future<Void> end() {
         markClosed();
-        return lock.release();
+        return release();
     }
 
     /** Returns false if the hold was closed before. */
@@ -293,6 +324,7 @@ final class ClientHold implements Hold, Resource {
         boolean wasOpen = !isClosed;
         isClosed = true;
         over.countDown();
+        calls.loop.execute(closed::tryComplete);
         return wasOpen;
     }
 

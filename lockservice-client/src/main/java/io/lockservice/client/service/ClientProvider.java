@@ -1,5 +1,6 @@
 package io.lockservice.client.service;
 
+import io.lockservice.Fence;
 import io.lockservice.LockService;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
@@ -9,6 +10,7 @@ import io.lockservice.client.internal.libraries.Shading;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.spi.Provider;
 import io.lockservice.spi.Setting;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -39,6 +41,16 @@ public final class ClientProvider implements Provider {
 
     /** Called by Java's {@code ServiceLoader}. */
     public ClientProvider() {}
+
+    @Override
+    public Fence fence() {
+        return ClientFence.inMemory();
+    }
+
+    @Override
+    public Fence fence(Path file) throws IOException {
+        return ClientFence.inFile(file);
+    }
 
     @Override
     public LockService connect(Map<Setting, String> given) {

@@ -1,30 +1,33 @@
 package io.lockservice.client.service;
 
+import io.lockservice.CellException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Pending;
-import io.lockservice.client.registry.Instance;
+import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.RegistrationListener;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.concurrent.CompletableFuture;
 
 /** The only registration of a registry. Unlike the registry, it gives up if its first attempt is refused, or is not answered in time. */
 final class ClientRegistration implements io.lockservice.Registration, Resource {
     private final Calls calls;
     private final NameRegistry registry;
+    private final Registration registration;
     private final Promise<io.lockservice.Registration> first = Promise.promise();
 
-    ClientRegistration(Calls calls, NameRegistry registry) {
+    ClientRegistration(Calls calls, NameRegistry registry, Registration registration) {
+        this.registration = registration;
         this.calls = calls;
         this.registry = registry;
     }
 
-    Pending<io.lockservice.Registration> begin(String service, String id, Instance instance) {
+    Pending<io.lockservice.Registration> begin() {
         calls.keep(this);
-        Registration registration = registry.register(service, id, instance);
         registration.addListener(new RegistrationListener() {
             @Override
             public void registered(Registration done) {
@@ -36,13 +39,7 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
                 giveUp(reason);
             }
         });
-        long timeoutMs = calls.client.retries().operationTimeoutMs();
-        Loop.Timer deadline = calls.loop.after(
-                timeoutMs,
-                () -> giveUp(new NoLeaderException(
-                        "unreachable",
-                        "the cell did not register " + service + "/" + id + " within " + timeoutMs + " ms",
-                        null)));
+        Loop.Timer deadline = calls.loop.after(timeoutMs(), () -> giveUp(late("register")));
         return new Pending<>(first.future().onComplete(ignored -> deadline.cancel()), this::end);
     }
 
@@ -51,6 +48,48 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
             // Not within the registration's own step.
             calls.loop.after(0, this::end);
         }
+    }
+
+    @Override
+    public CompletableFuture<Void> reportUp() {
+        return report("reportUp", Health.UP);
+    }
+
+    @Override
+    public CompletableFuture<Void> reportDown(String reason) {
+        return report("reportDown", Health.down(reason));
+    }
+
+    @Override
+    public CompletableFuture<Void> drain(String reason) {
+        return report("drain", Health.draining(reason));
+    }
+
+    private CompletableFuture<Void> report(String method, Health health) {
+        return calls.futureResource(method, registration.service(), () -> {
+            Future<Void> stored = registration
+                    .report(health)
+                    .recover(ended ->
+                            Future.failedFuture(new CellException("closed", "this registration is closed", null)));
+            return new Pending<>(
+                    calls.loop
+                            .within(timeoutMs(), stored)
+                            .compose(waited ->
+                                    stored.isComplete() ? stored : Future.failedFuture(late("store the status of"))),
+                    () -> {});
+        });
+    }
+
+    private long timeoutMs() {
+        return calls.client.retries().operationTimeoutMs();
+    }
+
+    private NoLeaderException late(String action) {
+        return new NoLeaderException(
+                "unreachable",
+                "the cell did not " + action + " " + registration.service() + "/" + registration.id() + " within "
+                        + timeoutMs() + " ms",
+                null);
     }
 
     @Override

@@ -85,12 +85,12 @@ final class ClientTransaction implements CellTransaction {
 
     @Override
     public Map<String, CellFile> commit() throws InterruptedException {
-        return calls.await(sending());
+        return calls.await("commit", "", sending());
     }
 
     @Override
     public CompletableFuture<Map<String, CellFile>> commitAsync() {
-        return calls.future(sending());
+        return calls.future("commit", "", sending());
     }
 
     private Supplier<Pending<Map<String, CellFile>>> sending() {

@@ -1,26 +1,44 @@
 package io.lockservice.client.service;
 
 import io.lockservice.Endpoint;
+import io.lockservice.InstanceOption;
 import io.lockservice.Listener;
 import io.lockservice.Registration;
 import io.lockservice.Subscription;
 import io.lockservice.client.Pending;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.ServiceApi;
+import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.InstanceJson;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.ServiceInstance;
+import io.lockservice.spi.Options;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /** The calls for services. Each registration and each follower has its own {@link NameRegistry}, and ends with it. Confined to the loop. */
 record Services(Calls calls, SessionOptions sessions) {
-    Pending<Registration> register(String service, Endpoint at) {
+    Pending<Registration> register(String service, Endpoint at, List<InstanceOption> options) {
         InstanceJson.check(service);
         InstanceJson.check(at.id());
         Instance instance = new Instance(at.address(), at.port(), at.tags(), at.metadata(), at.weight());
+        Health health = Health.UP;
+        JsonObject check = null;
+        for (InstanceOption each : options) {
+            if (each instanceof Options.Down down) {
+                health = Health.down(down.reason());
+            } else if (each instanceof Options.Check given && check == null) {
+                check = JsonObject.mapFrom(given.fields());
+            } else {
+                throw new IllegalArgumentException(
+                        "an instance can start as down and have one check, but no other option");
+            }
+        }
         // With the same name for its session, a restarted program may replace its entry at once.
-        return new ClientRegistration(calls, registry(service + "/" + at.id())).begin(service, at.id(), instance);
+        NameRegistry registry = registry(service + "/" + at.id());
+        return new ClientRegistration(calls, registry, registry.register(service, at.id(), instance, health, check))
+                .begin();
     }
 
     Pending<List<Endpoint>> resolve(String service, List<String> tags) {

@@ -21,18 +21,22 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Elections {
     private final Layout layout;
-    private final ElectionOptions options;
-    private final ShardOwner owner;
-    private final Map<Integer, LeaderElection> running = new ConcurrentHashMap<>();
+    private final ShardElection.Starter starter;
+    private final Map<Integer, ShardElection> running = new ConcurrentHashMap<>();
     private final Map<Integer, Future<Void>> stopping = new HashMap<>();
 
     /** The shards that this member should own, each with the session for it. */
     private final Map<Integer, Session> wanted = new HashMap<>();
 
-    Elections(Layout layout, ElectionOptions options, ShardOwner owner) {
+    Elections(Layout layout, ShardElection.Starter starter) {
         this.layout = layout;
-        this.options = options;
-        this.owner = owner;
+        this.starter = starter;
+    }
+
+    /** Starts the elections of the full client. */
+    static ShardElection.Starter of(ShardOwner owner, ElectionOptions options) {
+        return (shard, lock, session) ->
+                new OfOwner(LeaderElection.candidate(session, lock, new ForShard(owner, shard), options));
     }
 
     /** Becomes a candidate for these shards, and gives up all others. */
@@ -52,12 +56,11 @@ final class Elections {
     private void startIfWanted(int shard) {
         Session session = wanted.get(shard);
         if (session != null && !running.containsKey(shard) && !stopping.containsKey(shard)) {
-            running.put(
-                    shard, LeaderElection.candidate(session, layout.lock(shard), new ForShard(owner, shard), options));
+            running.put(shard, starter.start(shard, layout.lock(shard), session));
         }
     }
 
-    private void stopUnlessWanted(int shard, LeaderElection election) {
+    private void stopUnlessWanted(int shard, ShardElection election) {
         if (!wanted.containsKey(shard)) {
             running.remove(shard);
             Future<Void> stopped = election.shutdown().otherwiseEmpty();
@@ -75,7 +78,7 @@ final class Elections {
     }
 
     Optional<Leadership> leadership(int shard) {
-        return Optional.ofNullable(running.get(shard)).flatMap(LeaderElection::leadership);
+        return Optional.ofNullable(running.get(shard)).flatMap(ShardElection::leadership);
     }
 
     SortedMap<Integer, Leadership> owned() {
@@ -83,6 +86,18 @@ final class Elections {
         running.forEach(
                 (shard, election) -> election.leadership().ifPresent(leadership -> owned.put(shard, leadership)));
         return owned;
+    }
+
+    private record OfOwner(LeaderElection election) implements ShardElection {
+        @Override
+        public Future<Void> shutdown() {
+            return election.shutdown();
+        }
+
+        @Override
+        public Optional<Leadership> leadership() {
+            return election.leadership();
+        }
     }
 
     private record ForShard(ShardOwner owner, int shard) implements Candidate {

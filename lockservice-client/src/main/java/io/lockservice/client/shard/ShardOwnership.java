@@ -58,11 +58,25 @@ public final class ShardOwnership implements AutoCloseable {
      */
     public static ShardOwnership join(
             LockServiceClient client, String directory, int shards, ShardOwner owner, ShardOptions options) {
+        return joinWith(client, directory, shards, Elections.of(owner, options.election()), options);
+    }
+
+    /**
+     * The same with elections that the caller runs.
+     *
+     * @hidden
+     */
+    public static ShardOwnership joinWith(
+            LockServiceClient client,
+            String directory,
+            int shards,
+            ShardElection.Starter starter,
+            ShardOptions options) {
         checkShards(shards);
         Layout layout = layoutOf(directory);
         Checked.nodeName("a member", layout.members() + "/" + options.id());
         client.checkOpen();
-        Elections elections = new Elections(layout, options.election(), owner);
+        Elections elections = new Elections(layout, starter);
         return new ShardOwnership(client, elections, new ShardMember(client, layout, shards, options, elections));
     }
 

@@ -25,7 +25,7 @@ final class Line {
         this.handshakes = handshakes;
         this.ports = ports;
         this.replica = replica;
-this.stride = 1 + replica % 2;
+        this.stride = 1 + replica % 2;
     }
 
     Future<?> connect() {

@@ -138,7 +138,7 @@ final class OrdinaryDay {
             cell.processes.start(id);
             cell.awaitReady();
             fleet.excuseErrors();
-workQuietly(pause);
+            workQuietly(pause);
         }
         fleet.step("connect", programs, Program::connect);
     }

@@ -85,7 +85,9 @@ public final class Checkpoints {
     List<File> open() {
         boolean isAPeers =
                 !files.isEmpty() && files.get(files.size() - 1).name().slot() == installedSlot;
-        if (files.size() > 1 && random.nextInt(isAPeers ? ONE_OF_A_PEER_UNREADABLE_IN : ONE_UNREADABLE_IN) == 0 && !(isAPeers && isLastCopy.test(installedSlot))) {
+        if (files.size() > 1
+                && random.nextInt(isAPeers ? ONE_OF_A_PEER_UNREADABLE_IN : ONE_UNREADABLE_IN) == 0
+                && !(isAPeers && isLastCopy.test(installedSlot))) {
             loseNewest();
         }
         if (files.size() <= KeptCheckpoints.TWO.count()) {
@@ -95,8 +97,10 @@ public final class Checkpoints {
         return List.copyOf(files);
     }
 
-/** Spares a peer's checkpoint if its slot passes this test. No cell survives the loss of all copies of its state. */
-void spare(LongPredicate ifLastCopy) { isLastCopy = ifLastCopy; }
+    /** Spares a peer's checkpoint if its slot passes this test. No cell survives the loss of all copies of its state. */
+    void spare(LongPredicate ifLastCopy) {
+        isLastCopy = ifLastCopy;
+    }
 
     private void noteAllAsRegular() {
         files.forEach(each -> regular.add(each.name().slot()));

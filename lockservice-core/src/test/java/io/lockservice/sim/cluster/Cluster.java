@@ -101,7 +101,10 @@ public final class Cluster {
                 new EarlierProcesses(0, 0, false),
                 Version.CURRENT);
         Disk disk = new Disk(scheduler, random.split(), conditions.syncNanos(), conditions.harsh());
-disk.checkpoints().spare(slot -> hosts().stream().map(Host::disk).noneMatch(other -> other != disk && other.checkpoints().newestSlot() >= slot));
+        disk.checkpoints()
+                .spare(slot -> hosts().stream()
+                        .map(Host::disk)
+                        .noneMatch(other -> other != disk && other.checkpoints().newestSlot() >= slot));
         // The rates of any two clocks differ by at most the drift bound. The request id may be negative, as with
         // System.nanoTime.
         double rate = 1 + random.nextDouble() * conditions.settings().get(CLOCK_DRIFT_PERCENT) / 100.0;

@@ -9,10 +9,8 @@ import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.coordination.DistributedSemaphore;
-import io.lockservice.client.coordination.PermitOptions;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockWait;
-import io.lockservice.client.protocol.Checked;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -167,15 +165,9 @@ public final class LockCommand extends CellCommand {
 
     private LockWait.Wanted permit(String name, int count, LockOptions how) {
         try {
-            Checked.nodeName("a semaphore", name);
+            return DistributedSemaphore.wanted(name, count, how, options.stopMarginMs());
         } catch (IllegalArgumentException wrong) {
             throw CommandFailure.of(wrong);
         }
-        return new LockWait.Wanted(
-                name,
-                (session, left) -> DistributedSemaphore.of(session, name, count)
-                        .request(new PermitOptions(left, how.note(), how.lockDelayMs())),
-                options.stopMarginMs(),
-                null);
     }
 }

@@ -1,0 +1,50 @@
+package io.lockservice.client.service;
+
+import io.lockservice.CellObserver;
+import io.lockservice.Subscription;
+import io.lockservice.client.internal.Retries;
+import io.lockservice.client.observe.UserCode;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link CellObserver}s of a service. Thread-safe. */
+final class CallObservers {
+    private final List<CellObserver> all = new CopyOnWriteArrayList<>();
+
+    Subscription add(Calls calls, CellObserver observer) {
+        Changes<Boolean> states = new Changes<>(calls, "the connection", observer::connected, Future::succeededFuture);
+        Consumer<Boolean> listener = states::offer;
+        Retries retries = calls.client.retries();
+        Resource following = () -> {
+            retries.removeConnectionListener(listener);
+            return states.end();
+        };
+        all.add(observer);
+        calls.loop.execute(() -> {
+            calls.keep(following);
+            retries.addConnectionListener(listener);
+        });
+        return () -> {
+            all.remove(observer);
+            states.close();
+            calls.loop.execute(() -> {
+                calls.forget(following);
+                following.end();
+            });
+        };
+    }
+
+    /** Tells all that a call begins. The result tells them of its end. */
+    Consumer<@Nullable Throwable> started(String call, String name) {
+        if (all.isEmpty()) {
+            return failure -> {};
+        }
+        List<Consumer<@Nullable Throwable>> ends = new ArrayList<>();
+        all.forEach(each -> UserCode.run("an observer", () -> ends.add(each.started(call, name))));
+        return failure -> ends.forEach(each -> UserCode.run("an observer", () -> each.accept(failure)));
+    }
+}

@@ -1,0 +1,105 @@
+package io.lockservice.client.service;
+
+import io.lockservice.Hold;
+import io.lockservice.LeaderWork;
+import io.lockservice.LockOption;
+import io.lockservice.Shards;
+import io.lockservice.client.Pending;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.election.Campaign;
+import io.lockservice.client.shard.ShardElection;
+import io.lockservice.client.shard.ShardOptions;
+import io.lockservice.client.shard.ShardOwnership;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** A {@link ShardOwnership} with a {@link Candidacy} for each shard, so that an owner stops like any leader. */
+final class ClientShards implements Shards, Resource {
+    private final Map<Integer, Hold> holds = new ConcurrentHashMap<>();
+    private final Locks locks;
+    private final Calls calls;
+    private final int count;
+    private final Work work;
+    private final LockKind kind;
+    private final ShardOwnership member;
+
+    /** Begins to join, on the loop. */
+    ClientShards(
+            Locks locks, SessionOptions session, String directory, int count, Work work, List<LockOption> options) {
+        this.locks = locks;
+        this.calls = locks.calls();
+        this.count = count;
+        this.work = work;
+        this.kind = LockKind.of(options, LockKind.Use.SHARDS);
+        // All copies of a program have the same name, so that cannot be the id.
+        ShardOptions own = ShardOptions.named(UUID.randomUUID().toString()).withSession(session);
+        this.member = ShardOwnership.joinWith(
+                calls.client, calls.fullName(directory), count, (shard, lock, ofMember) -> elect(shard, lock), own);
+    }
+
+    /** Fails only if the group has another number of shards. In an outage the member joins later. */
+    Pending<Shards> begin() {
+        calls.keep(this);
+        Future<Void> joined = member.joined().onFailure(refused -> end());
+        return new Pending<>(
+                calls.loop
+                        .within(calls.client.retries().operationTimeoutMs(), joined)
+                        .compose(waited -> joined.failed()
+                                ? Future.failedFuture(calls.isClosing() ? Failures.closed() : joined.cause())
+                                : Future.succeededFuture(this)),
+                this::end);
+    }
+
+    private ShardElection elect(int shard, String lock) {
+        LeaderWork<Exception> owning = hold -> {
+            holds.put(shard, hold);
+            try {
+                work.own(shard, hold);
+                hold.waitLost();
+            } finally {
+                holds.remove(shard);
+            }
+            if (!((ClientHold) hold).isLost()) {
+                // A plain return would end the candidacy, and nobody would own the shard.
+                throw new IllegalStateException("the program has closed the hold of a shard; leave that to the client");
+            }
+        };
+        Candidacy candidacy = new Candidacy(locks, lock, owning, kind, Campaign.EndsAt.NO_ERROR);
+        candidacy.begin();
+        return candidacy::end;
+    }
+
+    @Override
+    public int shardOf(String key) {
+        return ShardOwnership.shardOf(key, count);
+    }
+
+    @Override
+    public SortedMap<Integer, Hold> owned() {
+        SortedMap<Integer, Hold> now = new TreeMap<>(holds);
+        now.values().removeIf(hold -> !hold.isHeld());
+        return now;
+    }
+
+    @Override
+    public CompletableFuture<Void> setWeight(int weight) {
+        return calls.futureResource("setWeight", "", () -> new Pending<>(member.setWeight(weight), () -> {}));
+    }
+
+    @Override
+    public void close() {
+        calls.client.closing().closeWithCallbacks("the shards", this::end);
+    }
+
+    @Override
+    public Future<Void> end() {
+        calls.forget(this);
+        return member.shutdown();
+    }
+}

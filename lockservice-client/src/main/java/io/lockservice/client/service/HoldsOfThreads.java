@@ -1,0 +1,86 @@
+package io.lockservice.client.service;
+
+import io.lockservice.Hold;
+import io.lockservice.LockOption;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Pending;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Knows which thread has taken which lock, for reentrant calls and for threads that would wait for themselves. Confined to the loop. */
+final class HoldsOfThreads {
+    private final Locks locks;
+    private final Map<Key, ClientHold> taken = new HashMap<>();
+
+    private record Key(Thread thread, String fullName) {}
+
+    HoldsOfThreads(Locks locks) {
+        this.locks = locks;
+    }
+
+    /** A {@code wait} of null has no limit. */
+    Pending<Hold> lock(Thread thread, String name, @Nullable Duration wait, List<LockOption> options) {
+        LockKind kind = LockKind.of(options, LockKind.Use.BLOCKING);
+        Key key = new Key(thread, locks.calls().fullName(name));
+        ClientHold outer = taken.get(key);
+        if (kind.isReentrant() && outer != null && outer.covers(kind.options().mode())) {
+            outer.throwIfLost();
+            return Pending.of(new NestedHold(outer));
+        }
+        // A thread may take several permits of a semaphore.
+        return take(
+                thread, kind.permits() > 1 ? List.of() : List.of(key), wait, kind, () -> locks.lock(name, wait, kind));
+    }
+
+    Pending<Hold> lockAll(Thread thread, List<String> names, @Nullable Duration wait, List<LockOption> options) {
+        LockKind kind = LockKind.of(options, LockKind.Use.SEVERAL);
+        List<Key> keys = names.stream()
+                .map(each -> new Key(thread, locks.calls().fullName(each)))
+                .toList();
+        return take(thread, keys, wait, kind, () -> locks.lockAll(names, wait, kind));
+    }
+
+    private Pending<Hold> take(
+            Thread thread, List<Key> keys, @Nullable Duration wait, LockKind kind, Supplier<Pending<ClientHold>> call) {
+        String selfWait = selfWait(keys);
+        if (wait == null && selfWait != null) {
+            throw new LockServiceException(ProblemCode.DEADLOCK.label(), selfWait);
+        }
+        Pending<ClientHold> request = call.get();
+        Future<Hold> held = request.future()
+                .recover(failure -> Future.failedFuture(
+                        selfWait != null && failure instanceof LockHeldException busy
+                                ? new LockHeldException(selfWait, busy.holders(), 0)
+                                : failure))
+                .map(hold -> {
+                    keys.forEach(key -> taken.put(key, hold));
+                    hold.takenBy(thread);
+                    // A nested call must learn of a loss. With a new grant it would go on in a block that is no longer
+                    // safe.
+                    (kind.isReentrant() ? hold.closed() : hold.gone())
+                            .onComplete(over -> keys.forEach(key -> taken.remove(key, hold)));
+                    return hold;
+                });
+        return new Pending<>(held, request::cancel);
+    }
+
+    /** Why the thread would wait for itself, or null. On the loop, a hold that an interrupt has discarded is closed by now. */
+    private @Nullable String selfWait(List<Key> keys) {
+        for (Key key : keys) {
+            ClientHold earlier = taken.get(key);
+            if (earlier != null && earlier.isHeld()) {
+                return "this thread holds " + key.fullName()
+                        + " already, and would wait for itself. Release it first, or pass"
+                        + " LockOption.reentrant() for the same mode. Coroutines and other tasks that share threads need async()";
+            }
+        }
+        return null;
+    }
+}
