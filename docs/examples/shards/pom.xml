@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.lockservice</groupId>
-      <artifactId>lockservice-client</artifactId>
+      <artifactId>lockservice-client-shaded</artifactId>
     </dependency>
   </dependencies>
 </project>

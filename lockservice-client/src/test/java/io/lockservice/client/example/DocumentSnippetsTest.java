@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
@@ -27,12 +29,34 @@ import org.junit.jupiter.api.io.TempDir;
 class DocumentSnippetsTest {
     private static final Path CLIENT = Path.of("..", "docs", "using", "java-full-client.md");
 
-    /** The class path of a reader has no class of our tests. */
+    /** The guides for {@code LockService}. */
+    private static final List<Path> GUIDES = Stream.of(
+                    "java.md", "java-recipes.md", "java-metrics.md", "fencing.md", "../../README.md")
+            .map(page -> CLIENT.resolveSibling(page).normalize())
+            .toList();
+
     @Test
-    void everySnippetCompilesAsPrinted(@TempDir Path classes) throws IOException, URISyntaxException {
+    void theGuidesNeedOnlyTheInterfaceAndTheApplicationsLibraries(@TempDir Path classes) throws Exception {
+        assertCompile(
+                GUIDES,
+                GUIDES.get(0),
+                Pattern.compile("lockservice-client.api|micrometer|opentelemetry|jspecify")
+                        .asPredicate(),
+                classes);
+    }
+
+    @Test
+    void everyOtherSnippetCompilesAsPrinted(@TempDir Path classes) throws Exception {
+        assertCompile(
+                documents().stream().filter(page -> !GUIDES.contains(page)).toList(), CLIENT, library -> true, classes);
+    }
+
+    /** The class path of a reader has no class of our tests. */
+    private static void assertCompile(List<Path> pages, Path frame, Predicate<String> libraries, Path classes)
+            throws IOException, URISyntaxException {
         List<JavaFileObject> programs = new ArrayList<>();
-        for (Path document : documents()) {
-            for (String program : DocumentSnippets.programs(document, CLIENT)) {
+        for (Path document : pages) {
+            for (String program : DocumentSnippets.programs(document, frame)) {
                 programs.add(
                         new Program(document.getFileName().toString().replace(".md", "") + programs.size(), program));
             }
@@ -45,6 +69,7 @@ class DocumentSnippetsTest {
                 .toString();
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(each -> !Path.of(each).toAbsolutePath().toString().equals(tests))
+                .filter(libraries)
                 .collect(Collectors.joining(File.pathSeparator));
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter errors = new StringWriter();

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.lockservice.Fence;
+import io.lockservice.LockLostException;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.fencing.FencingPolicy;
-import io.lockservice.client.fencing.FileTokenStore;
 import io.lockservice.client.fencing.JdkSequencerFilter;
-import io.lockservice.client.fencing.StaleTokenException;
 import io.lockservice.client.fencing.TokenGuard;
 import io.lockservice.client.fencing.VertxSequencerFilter;
 import io.lockservice.client.lock.DistributedLock;
@@ -49,14 +49,13 @@ class FencingExampleTest {
     @Test
     void aGuardedFile() throws Exception {
         write(directory, "content", 8);
-        assertThrows(StaleTokenException.class, () -> write(directory, "late", 7));
+        assertThrows(LockLostException.class, () -> write(directory, "late", 7));
         assertEquals("content", Files.readString(directory.resolve("file")));
     }
 
     static void write(Path directory, String content, long token) throws Exception {
-        try (FileTokenStore store = FileTokenStore.open(directory.resolve("tokens"))) {
-            TokenGuard guard = TokenGuard.keptIn(store);
-            guard.write("/ls/local/app/primary", token, () -> Files.writeString(directory.resolve("file"), content));
+        try (Fence fence = Fence.inFile(directory.resolve("tokens"))) {
+            fence.write("/ls/local/app/primary", token, () -> Files.writeString(directory.resolve("file"), content));
         }
     }
 

@@ -8,10 +8,13 @@ import io.lockservice.CellException;
 import io.lockservice.CellFile;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
+import io.lockservice.InstanceOption;
+import io.lockservice.Leader;
 import io.lockservice.LockBusyException;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.Registration;
+import io.lockservice.Shards;
 import io.lockservice.Subscription;
 import io.lockservice.VersionMismatchException;
 import io.lockservice.WriteOption;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The snippets of docs/using/java.md, and the programs of the README and the tour. */
+/** The snippets of docs/using/java.md and java-recipes.md, and the programs of the README and the tour. */
 @Timeout(120)
 @LockServiceTest(replicas = 1, cellPerTest = true)
 @Tag("long")
@@ -140,6 +143,49 @@ class LockServiceExampleTest {
     }
 
     @Test
+    void watchesAndStatuses() throws Exception {
+        Subscription leaders = cell.watchLeader(
+                "/ls/local/app/leader",
+                leader -> System.out.println("call " + leader.map(Leader::note).orElse("nobody")));
+        leaders.close();
+        Subscription flags =
+                cell.watchDirectory("/ls/local/app/flags", files -> System.out.println("flags: " + files.keySet()));
+        flags.close();
+        Registration api =
+                cell.register("api", Endpoint.of("api-1", "10.0.0.7", 8081), InstanceOption.down("starting"));
+        api.reportUp().join();
+        api.reportDown("the database is away").join();
+        api.drain("stopping").join();
+        api.close();
+        printed.await("call nobody");
+        printed.await("flags: []");
+    }
+
+    @Test
+    void recipes() throws Exception {
+        try (Hold permit = cell.lock("/ls/local/app/imports", LockOption.permits(5))) {
+            System.out.println("I import, with token " + permit.token());
+        }
+        try (Hold both = cell.lockAll(List.of("/ls/local/app/account-7", "/ls/local/app/account-3"))) {
+            System.out.println("I transfer, with token " + both.token());
+        }
+        try (Hold outer = cell.lock("/ls/local/app/cart", LockOption.reentrant())) {
+            try (Hold inner = cell.lock("/ls/local/app/cart", LockOption.reentrant())) {
+                System.out.println("the same grant: " + (inner.token() == outer.token()));
+            }
+        }
+        Shards shards = cell.ownShards("/ls/local/app/queues", 12, (shard, hold) -> {
+            System.out.println("I own shard " + shard + ", with token " + hold.token());
+            hold.waitLost();
+        });
+        System.out.println("order-7 is mine: " + shards.owned().containsKey(shards.shardOf("order-7")));
+        printed.await("I import");
+        printed.await("I transfer");
+        printed.await("the same grant: true");
+        printed.await("I own shard 11");
+    }
+
+    @Test
     void futures() throws Exception {
         cell.async()
                 .requestLock("/ls/local/app/nightly")
@@ -157,6 +203,7 @@ class LockServiceExampleTest {
         LockService patient = LockService.builder()
                 .urls("http://lock-1:7301", "http://lock-2:7301", "http://lock-3:7301")
                 .name("billing")
+                .baseDirectory("/ls/local/billing")
                 .lease(Duration.ofSeconds(30))
                 .timeout(Duration.ofSeconds(20))
                 .connect();

@@ -103,6 +103,10 @@ class HostsIT {
         for (String name : List.of("quarkus", "micronaut")) {
             copySources(Path.of("..", name), builds.add(name, Files.readString(Path.of("..", name, "pom.xml"))));
         }
+        write(
+                builds.add("kotlin", Files.readString(Path.of("src/test/resources/kotlin-pom.xml")))
+                        .resolve("src/main/java/Main.kt"),
+                block(Files.readString(ROOT.resolve("docs/using/java-threads.md")), "```kotlin"));
         builds.run("package", "-DargLine=-XX:TieredStopAtLevel=1", "--fail-at-end");
     }
 
@@ -197,6 +201,15 @@ class HostsIT {
         RunningProgram first = start(jar, "-Dmicronaut.server.port=-1");
         awaitReply("POST", first.await("Server Running: http://127.0.0.1:(\\d+)"), "/number", "1");
         assertHandOver(first, start(jar, "-Dmicronaut.server.port=-1"), "/ls/local/orders/dispatcher");
+    }
+
+    @Test
+    void kotlinsCoroutinesCountAndItsTrailingLambdasRun() throws Exception {
+        RunningProgram program = start("kotlin/target/kotlin-1.jar");
+        program.awaitLine("the count is 50");
+        program.await("I migrate");
+        program.await("I lead");
+        assertEquals(0, program.exitStatus());
     }
 
     private static void assertTested(String name) throws IOException {
