@@ -99,6 +99,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final RefusedFences refusedFences = new RefusedFences(() -> loop().nanoTime());
     private final @Nullable Vertx ownedVertx;
     private final @Nullable ThreadLoop ownedThreadLoop;
+    private final @Nullable VertxLoop vertxLoop;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final Set<Future<Session>> openingSessions = new LinkedHashSet<>();
     private final Set<Future<Void>> closingSessions = new LinkedHashSet<>();
@@ -121,6 +122,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.maxWaitingCalls = Math.min(options.maxWaitingCalls(), MAX_WAITS_PER_CHANNEL);
         this.ownedVertx = ownedVertx;
         this.ownedThreadLoop = loop instanceof ThreadLoop thread ? thread : null;
+        this.vertxLoop = loop instanceof VertxLoop ofVertx ? ofVertx : null;
         this.closing = new Closing(this.loop, ownedVertx != null || ownedThreadLoop != null);
         this.host = options.host();
     }
@@ -476,6 +478,9 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private Future<Void> closeLoop() {
+        if (vertxLoop != null) {
+            vertxLoop.keepNoIdleThreads();
+        }
         if (ownedThreadLoop != null) {
             return ownedThreadLoop.close();
         }
@@ -493,6 +498,8 @@ public final class LockServiceClient implements AutoCloseable {
             // Sessions that could not be closed end when their leases do.
             PlainLog.of(LockServiceClient.class)
                     .log(System.Logger.Level.DEBUG, "the client did not close in order", end.cause());
+        } else if (vertxLoop != null && end.isComplete() && !UserCode.isCaller() && !Closing.isOnEventLoop()) {
+            vertxLoop.awaitThreads();
         }
     }
 

@@ -152,7 +152,7 @@ public final class Closing {
     }
 
     /** Knows the event loops of Netty and Reactor by name, because the client does not depend on these. */
-    private static boolean isOnEventLoop() {
+    public static boolean isOnEventLoop() {
         if (Context.isOnVertxThread()) {
             return Context.isOnEventLoopThread();
         }

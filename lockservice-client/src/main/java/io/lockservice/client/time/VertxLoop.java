@@ -5,8 +5,11 @@ import io.lockservice.client.transport.channel.ChannelLoop;
 import io.vertx.core.Context;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -18,14 +21,20 @@ import org.jspecify.annotations.Nullable;
  * a worker verticle get another context: on that of the verticle, worker threads would run the tasks, several at once.
  */
 public final class VertxLoop implements Loop, ChannelLoop {
+    /** Enough for a thread to end. One that takes longer still runs the program's code. */
+    private static final long THREAD_END_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Vertx vertx;
     private final Context context;
     private final LongSupplier nanoTime;
     private final Suspensions suspensions;
 
-    /** Reuses threads, because a busy watch needs one for each batch. They end after an idle second, so nobody has to close them. */
-    private final Executor beside = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), VertxLoop::daemon);
+    private final Set<Thread> offloadThreads =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    /** Reuses threads, because a busy watch needs one for each batch. They end after an idle second. */
+    private final ThreadPoolExecutor beside =
+            new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), this::daemon);
 
     /** The thread of the event loop, once it is known. */
     private volatile @Nullable Thread thread;
@@ -111,9 +120,29 @@ public final class VertxLoop implements Loop, ChannelLoop {
         beside.execute(task);
     }
 
-    private static Thread daemon(Runnable work) {
+    /** From now on, each thread of {@link #offload} ends with its task. A closed client still needs them to report failures. */
+    public void keepNoIdleThreads() {
+        beside.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+    }
+
+    /** Waits briefly for those threads to end, because Tomcat looks for leaked threads directly after an application has stopped. */
+    public void awaitThreads() {
+        long endNanos = nanoTime() + THREAD_END_NANOS;
+        try {
+            for (Thread each : List.copyOf(offloadThreads)) {
+                if (!each.equals(Thread.currentThread())) {
+                    TimeUnit.NANOSECONDS.timedJoin(each, endNanos - nanoTime());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Thread daemon(Runnable work) {
         Thread made = new Thread(work, "lockservice-offload");
         made.setDaemon(true);
+        offloadThreads.add(made);
         return made;
     }
 

@@ -1,15 +1,20 @@
 package io.lockservice.client.service;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.LockBusyException;
+import io.lockservice.LockService;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,5 +49,15 @@ class ClosingTest extends ServiceFixture {
         assertThrows(LostLockException.class, held::close);
         closing.result.get();
         other.tryLock(name, Duration.ZERO).close();
+    }
+
+    @Test
+    void noThreadForCallbacksOutlivesTheClient() throws Exception {
+        CompletableFuture<Thread> ofListener = new CompletableFuture<>();
+        try (LockService service = LockService.connect(cell.urls())) {
+            service.elect(name, hold -> ofListener.complete(Thread.currentThread()));
+        }
+        assertEquals("lockservice-offload", ofListener.get().getName());
+        assertFalse(ofListener.get().isAlive());
     }
 }
