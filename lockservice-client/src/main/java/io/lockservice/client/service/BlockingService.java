@@ -60,14 +60,6 @@ final class BlockingService implements LockService {
         client.addCloser(closer);
     }
 
-    LockServiceClient client() {
-        return calls.client;
-    }
-
-    SessionOptions sessionOptions() {
-        return services.sessions();
-    }
-
     @Override
     public Hold lock(String name, LockOption... options) throws InterruptedException {
         return take(name, null, List.of(options));

@@ -32,8 +32,9 @@ final class Calls {
     final Set<ClientHold> holds = new LinkedHashSet<>();
     private final Set<Resource> open = new LinkedHashSet<>();
     private final Set<Call<?>> requests = new LinkedHashSet<>();
-    private boolean isClosing;
     private boolean isClosed;
+
+    private volatile boolean isClosing;
 
     Calls(LockServiceClient client, String baseDirectory) {
         this.base = baseDirectory.isEmpty() ? "" : baseDirectory.replaceFirst("/$", "") + "/";

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -37,7 +38,8 @@ public final class ClientProvider implements Provider {
             List.of(Setting.AUTHORITY),
             List.of(Setting.CERTIFICATE, Setting.KEY),
             List.of(Setting.BEARER_TOKEN, Setting.BEARER_TOKEN_FILE),
-            List.of(Setting.DISCOVER_REPLICAS));
+            List.of(Setting.DISCOVER_REPLICAS),
+            List.of(Setting.BASE_DIRECTORY));
 
     /** Called by Java's {@code ServiceLoader}. */
     public ClientProvider() {}
@@ -59,7 +61,14 @@ public final class ClientProvider implements Provider {
         SessionOptions sessions = value.apply(Setting.LEASE)
                 .map(lease -> named.withLeaseMs(ms(lease)))
                 .orElse(named);
-        return new BlockingService(connectElsewhere(() -> options(given, value)), sessions, true);
+        LockServiceClient client = connectElsewhere(() -> options(given, value));
+        try {
+            return new BlockingService(
+                    client, sessions, true, value.apply(Setting.BASE_DIRECTORY).orElse(""));
+        } catch (IllegalArgumentException unusable) {
+            client.close();
+            throw unusable;
+        }
     }
 
     /**
@@ -114,22 +123,50 @@ public final class ClientProvider implements Provider {
     private static ClientOptions options(Map<Setting, String> given, Function<Setting, Optional<String>> value) {
         // Empty URLs in the program are a mistake, and must not lead to a cell on this machine.
         String urls = given.getOrDefault(Setting.URLS, value.apply(Setting.URLS).orElse(AccessDefaults.URLS));
-        ClientOptions options = ClientOptions.of(AccessDefaults.split(urls).toArray(String[]::new));
-        value.apply(Setting.CELL_ID).ifPresent(options::cellId);
-        value.apply(Setting.AUTHORITY).map(Path::of).ifPresent(options::authority);
-        value.apply(Setting.CERTIFICATE)
-                .map(Path::of)
-                .ifPresent(own -> options.certificate(
-                        own, value.apply(Setting.KEY).map(Path::of).orElseGet(() -> AccessDefaults.keyOf(own))));
-        value.apply(Setting.BEARER_TOKEN_FILE)
-                .map(Path::of)
-                .ifPresentOrElse(
-                        options::bearerTokenFile,
-                        () -> value.apply(Setting.BEARER_TOKEN).ifPresent(options::bearerToken));
-        value.apply(Setting.TIMEOUT).map(ClientProvider::ms).ifPresent(options::operationTimeoutMs);
-        value.apply(Setting.DRIFT_PERCENT).map(Integer::valueOf).ifPresent(options::driftPercent);
-        value.apply(Setting.DISCOVER_REPLICAS).ifPresent(text -> options.followLeader(!text.equalsIgnoreCase("false")));
-        return options;
+        return options(
+                setting -> setting == Setting.URLS ? Optional.of(urls) : value.apply(setting),
+                (setting, failure) -> failure);
+    }
+
+    /**
+     * Turns settings into options, for this class and for the Spring Boot starter.
+     *
+     * @param unusable makes the error for a setting whose value cannot be used
+     */
+    public static ClientOptions options(
+            Function<Setting, Optional<String>> value,
+            BiFunction<Setting, IllegalArgumentException, RuntimeException> unusable) {
+        Setting current = Setting.URLS;
+        try {
+            String urls = value.apply(current).orElse(AccessDefaults.URLS);
+            ClientOptions options = ClientOptions.of(AccessDefaults.split(urls).toArray(String[]::new));
+            for (Setting each : Setting.values()) {
+                current = each;
+                value.apply(each).ifPresent(text -> set(options, each, text, value));
+            }
+            return options;
+        } catch (IllegalArgumentException failure) {
+            throw unusable.apply(current, failure);
+        }
+    }
+
+    private static void set(
+            ClientOptions options, Setting setting, String text, Function<Setting, Optional<String>> others) {
+        switch (setting) {
+            case CELL_ID -> options.cellId(text);
+            case AUTHORITY -> options.authority(Path.of(text));
+            case CERTIFICATE ->
+                options.certificate(
+                        Path.of(text),
+                        others.apply(Setting.KEY).map(Path::of).orElseGet(() -> AccessDefaults.keyOf(Path.of(text))));
+            case BEARER_TOKEN ->
+                options.bearerToken(others.apply(Setting.BEARER_TOKEN_FILE).isEmpty() ? text : null);
+            case BEARER_TOKEN_FILE -> options.bearerTokenFile(Path.of(text));
+            case DISCOVER_REPLICAS -> options.followLeader(!text.equalsIgnoreCase("false"));
+            case TIMEOUT -> options.operationTimeoutMs(ms(text));
+            case DRIFT_PERCENT -> options.driftPercent(Integer.parseInt(text));
+            default -> {}
+        }
     }
 
     private static long ms(String duration) {
