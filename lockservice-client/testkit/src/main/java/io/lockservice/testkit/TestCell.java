@@ -46,7 +46,10 @@ public interface TestCell extends AutoCloseable {
         return SharedCell.get();
     }
 
-    /** Returns the client with this name, and creates it at the first call. It has a lease of 12 s, and is closed with the cell. */
+    /**
+     * Returns the client with this name. Creates it at the first call, and again after you have closed it. It has a lease of 12 s, and is
+     * closed with the cell.
+     */
     LockService client(String name);
 
     /** Same as {@link #client(String)}, with another lease. The lease is ignored if the client already exists. */

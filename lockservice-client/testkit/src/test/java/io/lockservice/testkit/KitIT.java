@@ -81,6 +81,16 @@ class KitIT {
     }
 
     @Test
+    void aClosedClientIsReplaced(TestCell cell) throws Exception {
+        LockService first = cell.client("restarting");
+        assertSame(first, cell.client("restarting"));
+        first.close();
+        Hold hold = cell.client("restarting").lock("/ls/local/restarted");
+        cell.expire("restarting");
+        hold.waitLost();
+    }
+
+    @Test
     void aCellOfItsOwnHasTlsAndLimits() throws Exception {
         try (TestCell cell = TestCell.builder()
                 .replicas(1)

@@ -42,6 +42,10 @@ public final class IsolatedCell implements TestCell {
 
     @Override
     public LockService client(String name, Duration lease) {
+        LockService known = services.get(name);
+        if (known != null && LockServices.partsOf(known).orElseThrow().isClosed()) {
+            services.remove(name);
+        }
         return services.computeIfAbsent(name, made -> {
             SessionOptions sessions = SessionOptions.named(name).withLeaseMs(lease.toMillis());
             LockServiceClient client = cell.client(name);
@@ -65,7 +69,7 @@ public final class IsolatedCell implements TestCell {
         // An empty value hides a variable that belongs to a real cell.
         Map<String, String> properties = new HashMap<>();
         for (Setting each : Setting.values()) {
-            if (!each.property().isEmpty()) {
+            if (!each.variable().isEmpty()) {
                 properties.put(each.property(), "");
             }
         }
