@@ -1,5 +1,6 @@
 package com.example.orders;
 
+import io.lockservice.LeadershipEvent;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.slf4j.Logger;
@@ -9,8 +10,6 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
-import org.springframework.integration.leader.event.OnGrantedEvent;
-import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -48,13 +47,8 @@ class Orders {
     }
 
     @EventListener
-    void elected(OnGrantedEvent event) {
-        LOG.info("this instance leads: {}", event.getRole());
-    }
-
-    @EventListener
-    void revoked(OnRevokedEvent event) {
-        LOG.info("this instance leads no longer: {}", event.getRole());
+    void changed(LeadershipEvent event) {
+        LOG.info("this instance {}: {}, token {}", event.leads() ? "leads" : "has led", event.role(), event.token());
     }
 
     @GetMapping("/count")

@@ -36,6 +36,11 @@ record ApplicationIdentity(String application, String instance, String directory
                 BlankAsUnsetHandler.value(environment, "spring.application.name"), "application");
     }
 
+    /** The directory of the roles, and of the locks of Spring Integration. */
+    String locks() {
+        return directory + "/locks";
+    }
+
     /** What operators see. */
     String clientName() {
         return application + " on " + instance;

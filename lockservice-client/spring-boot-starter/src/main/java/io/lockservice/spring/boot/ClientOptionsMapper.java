@@ -1,24 +1,77 @@
 package io.lockservice.spring.boot;
 
 import io.lockservice.client.ClientOptions;
-import java.nio.file.Path;
+import io.lockservice.client.service.ClientProvider;
+import io.lockservice.spi.Setting;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.core.env.Environment;
 
-/** Makes the client's options from the properties. An unusable value fails with the name of its property. */
+/** Makes the client's options from the properties and the variables. An unusable value fails with its name. */
 final class ClientOptionsMapper {
     private ClientOptionsMapper() {}
 
     /** Where the cell is, and who the client is. */
-    static ClientOptions access(LockServiceProperties properties) {
-        ClientOptions options = urls(properties);
-        set("cell-id", properties.cellId(), options::cellId);
-        set("authority", properties.authority(), options::authority);
-        certificate(options, properties);
-        options.verifyHostName(properties.verifyHostName());
-        token(options, properties);
-        return options;
+    static ClientOptions access(LockServiceProperties properties, Environment environment) {
+        Map<Setting, @Nullable Object> bound = new EnumMap<>(Setting.class);
+        bound.put(Setting.URLS, properties.urls().isEmpty() ? null : String.join(",", properties.urls()));
+        bound.put(Setting.CELL_ID, properties.cellId());
+        bound.put(Setting.AUTHORITY, properties.authority());
+        bound.put(Setting.CERTIFICATE, properties.certificate());
+        bound.put(Setting.KEY, properties.key());
+        bound.put(Setting.BEARER_TOKEN, properties.bearerToken());
+        bound.put(Setting.BEARER_TOKEN_FILE, properties.bearerTokenFile());
+
+        Map<Setting, String> values = new EnumMap<>(Setting.class);
+        Set<Setting> ofVariables = EnumSet.noneOf(Setting.class);
+        bound.forEach((setting, property) -> {
+            String variable = environment
+                    .resolvePlaceholders("${" + setting.variable() + ":}")
+                    .strip();
+            // An empty property hides its variable. Empty URLs do not, because they would lead to a cell on this
+            // machine.
+            boolean isHidden = setting != Setting.URLS && environment.containsProperty(setting.property());
+            String value = Objects.toString(property, isHidden ? "" : variable).strip();
+            if (!value.isEmpty()) {
+                values.put(setting, value);
+                // Spring takes most variables for properties, so only the value tells where it is from.
+                if (value.equals(variable)) {
+                    ofVariables.add(setting);
+                }
+            }
+        });
+        settleConflicts(values, ofVariables);
+        return ClientProvider.options(
+                        setting -> Optional.ofNullable(values.get(setting)),
+                        (setting, failure) -> setting == Setting.BEARER_TOKEN
+                                // Spring's report of an invalid property would print the secret.
+                                ? failure
+                                : new InvalidConfigurationPropertyValueException(
+                                        ofVariables.contains(setting) ? setting.variable() : setting.property(),
+                                        values.get(setting),
+                                        failure.getMessage()))
+                .verifyHostName(properties.verifyHostName());
+    }
+
+    /** A property wins over a variable. Properties that contradict each other fail. */
+    private static void settleConflicts(Map<Setting, String> values, Set<Setting> ofVariables) {
+        String key = values.get(Setting.KEY);
+        if (key != null && !values.containsKey(Setting.CERTIFICATE) && !ofVariables.contains(Setting.KEY)) {
+            throw invalid("key", key, "a key needs its certificate: set lockservice.certificate too");
+        }
+        if (values.containsKey(Setting.BEARER_TOKEN) && !ofVariables.contains(Setting.BEARER_TOKEN)) {
+            String file = values.remove(Setting.BEARER_TOKEN_FILE);
+            if (file != null && !ofVariables.contains(Setting.BEARER_TOKEN_FILE)) {
+                throw invalid("bearer-token-file", file, "set this or lockservice.bearer-token, not both");
+            }
+        }
     }
 
     /** Sets how the client calls the cell. */
@@ -37,39 +90,6 @@ final class ClientOptionsMapper {
         set("client.max-waiting-calls", calls.maxWaitingCalls(), options::maxWaitingCalls);
         set("client.drift-percent", calls.driftPercent(), options::driftPercent);
         options.followLeader(calls.followLeader()).channel(calls.channel());
-    }
-
-    private static ClientOptions urls(LockServiceProperties properties) {
-        try {
-            return ClientOptions.of(properties.urls().toArray(String[]::new));
-        } catch (IllegalArgumentException unusable) {
-            throw invalid("urls", properties.urls(), unusable.getMessage());
-        }
-    }
-
-    private static void certificate(ClientOptions options, LockServiceProperties properties) {
-        Path certificate = properties.certificate();
-        Path key = properties.key();
-        if (certificate != null && key != null) {
-            set("certificate", certificate, value -> options.certificate(value, key));
-        } else if (certificate != null) {
-            throw invalid("certificate", certificate, "a certificate needs its key: set lockservice.key too");
-        } else if (key != null) {
-            throw invalid("key", key, "a key needs its certificate: set lockservice.certificate too");
-        }
-    }
-
-    /** The message for an invalid token does not contain the property's value, which is secret. */
-    private static void token(ClientOptions options, LockServiceProperties properties) {
-        Path file = properties.bearerTokenFile();
-        if (file != null && properties.bearerToken() != null) {
-            throw invalid("bearer-token-file", file, "set this or lockservice.bearer-token, not both");
-        }
-        if (file != null) {
-            set("bearer-token-file", file, options::bearerTokenFile);
-        } else {
-            options.bearerToken(properties.bearerToken());
-        }
     }
 
     private static <T> void set(String property, @Nullable T value, Consumer<T> option) {

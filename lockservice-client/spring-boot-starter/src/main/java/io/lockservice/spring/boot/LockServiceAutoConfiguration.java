@@ -8,14 +8,18 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.service.LockServices;
+import io.lockservice.spi.Setting;
 import io.lockservice.spring.boot.check.PropertyCheck;
+import io.lockservice.spring.boot.election.LeaderBeans;
 import io.lockservice.spring.boot.shutdown.DaemonCloser;
 import io.lockservice.spring.boot.shutdown.RunningTasks;
 import io.lockservice.spring.boot.shutdown.ShutdownOrder;
 import io.lockservice.spring.boot.shutdown.UnpooledTasks;
 import io.lockservice.spring.boot.testing.TestCellConnector;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -25,6 +29,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
@@ -71,9 +76,11 @@ class LockServiceAutoConfiguration {
      *
      * @param customizers a list, so that Spring knows that the client needs them until it is closed
      */
-    @Bean
-    @ConditionalOnMissingBean
-    LockServiceClient lockServiceClient(
+    @Bean(CellConnection.NAME)
+    @ConditionalOnMissingBean(LockServiceClient.class)
+    CellConnection lockServiceConnection(
+            ConfigurableListableBeanFactory beans,
+            Environment environment,
             LockServiceProperties properties,
             List<ClientOptionsCustomizer> customizers,
             Optional<TestCellConnector> test) {
@@ -82,25 +89,54 @@ class LockServiceAutoConfiguration {
             customizers.forEach(each -> each.customize(options));
             return options;
         };
-        return test.map(cell -> cell.connect(configure))
-                .orElseGet(() -> LockServiceClient.connect(configure.apply(ClientOptionsMapper.access(properties))));
+        Supplier<LockServiceClient> connect = () -> test.map(cell -> cell.connect(configure))
+                .orElseGet(() -> LockServiceClient.connect(
+                        configure.apply(ClientOptionsMapper.access(properties, environment))));
+        return new CellConnection(beans, connect, test.isEmpty());
+    }
+
+    @Bean(destroyMethod = "")
+    @ConditionalOnMissingBean
+    LockServiceClient lockServiceClient(CellConnection connection) {
+        return connection.choose();
     }
 
     @Bean
     @ConditionalOnMissingBean
-    SessionOptions lockServiceSessionOptions(LockServiceProperties properties, ApplicationIdentity identity) {
+    SessionOptions lockServiceSessionOptions(
+            LockServiceProperties properties,
+            ApplicationIdentity identity,
+            ConfigurableListableBeanFactory beans,
+            Environment environment) {
         LockServiceProperties.Session session = properties.session();
+        boolean hasLease = BlankAsUnsetHandler.value(environment, "lockservice.session.lease") != null;
+        Optional<OwnService> own = hasLease ? Optional.empty() : OwnService.find(beans);
         return SessionOptions.describedBy(identity.clientName())
-                .withLeaseMs(session.lease().toMillis())
+                .withLeaseMs(own.map(service -> service.parts().sessions().leaseMs())
+                        .orElse(session.lease().toMillis()))
                 .withGraceMs(session.grace().toMillis())
                 .withMetadata(session.metadata());
     }
 
-    /** Applications often have a bean named {@code lockService} already. */
-    @Bean
+    @Bean(OwnService.OF_STARTER)
     @ConditionalOnMissingBean
-    LockService lockServiceEntryPoint(LockServiceClient client, SessionOptions options) {
-        return LockServices.over(client, options);
+    LockService lockServiceEntryPoint(
+            LockServiceClient client, SessionOptions options, LockServiceProperties properties) {
+        try {
+            return LockServices.over(
+                    client,
+                    options,
+                    Objects.toString(properties.baseDirectory(), "").strip());
+        } catch (IllegalArgumentException unusable) {
+            throw new InvalidConfigurationPropertyValueException(
+                    Setting.BASE_DIRECTORY.property(), properties.baseDirectory(), unusable.getMessage());
+        }
+    }
+
+    @Bean
+    LeaderBeans lockServiceLeaderBeans(
+            ConfigurableApplicationContext context, ApplicationIdentity identity, RunningTasks tasks) {
+        return new LeaderBeans(context, identity.locks(), tasks.timeout());
     }
 
     @Bean

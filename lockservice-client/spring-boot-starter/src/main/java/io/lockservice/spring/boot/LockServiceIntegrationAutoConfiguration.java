@@ -43,7 +43,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnClient
 class LockServiceIntegrationAutoConfiguration {
-    private static final String LOCKS = "/locks";
     private static final String PREPARATION = "lockServiceRolePreparation";
 
     @Bean
@@ -51,7 +50,7 @@ class LockServiceIntegrationAutoConfiguration {
     @ConditionalUnlessOff("lockservice.lock-registry.enabled")
     LockServiceLockRegistry lockServiceLockRegistry(
             LockServiceClient client, SessionOptions session, ApplicationIdentity identity) {
-        return LockServiceLockRegistry.in(identity.directory() + LOCKS, client, session);
+        return LockServiceLockRegistry.in(identity.locks(), client, session);
     }
 
     /** Publishes {@code OnGrantedEvent} and {@code OnRevokedEvent}. Calls the cell as soon as the application has started. */
@@ -73,7 +72,7 @@ class LockServiceIntegrationAutoConfiguration {
                 ApplicationIdentity identity) {
             UnaryOperator<String> nodes = registries.getIfUnique() instanceof LockServiceLockRegistry locks
                     ? role -> locks.obtain(role).name()
-                    : role -> AnyName.in(identity.directory() + LOCKS, role);
+                    : role -> AnyName.in(identity.locks(), role);
             return new CellLeaderInitiator.Settings(nodes, client, session);
         }
 

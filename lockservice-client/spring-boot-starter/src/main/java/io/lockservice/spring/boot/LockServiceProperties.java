@@ -18,7 +18,8 @@ import org.springframework.core.env.Environment;
  * The properties of the starter. Their descriptions are what editors and {@code docs/reference/starter.md} show.
  *
  * @param enabled whether the starter creates a client, and the beans that need one
- * @param urls addresses of the cell's replicas, such as http://host:7301. Some of them are enough
+ * @param urls addresses of the cell's replicas, such as http://host:7301. Some of them are enough. Default: the variable
+ *     LOCKSERVICE_CELL, or else the ports 7301 to 7303 of this machine
  * @param cellId id of the only cell to use. In YAML, put it in quotes. Default: the first cell that serves the client
  * @param failFast whether the application fails to start if the cell does not answer
  * @param instanceId name of this instance of the application. It must be unique, and stay the same after a
@@ -26,11 +27,13 @@ import org.springframework.core.env.Environment;
  * @param authority file with the certificate of the CA that signed the replicas' certificates. Default: the CAs that
  *     the JVM trusts
  * @param certificate file with the client's own certificate
- * @param key file with the key of the client's certificate
+ * @param key file with the key of the client's certificate. Default: the certificate's file, with the extension key
  * @param verifyHostName whether the certificate of a replica must be valid for the host in its address
  * @param bearerToken token with which the client authenticates
  * @param bearerTokenFile file with the token, which is read again when it changes
- * @param directory directory of the application's locks in the cell. Default: /ls/local/ and the application's name
+ * @param directory directory of the locks of ShedLock, Spring Integration and the leaders.
+ *     Default: /ls/local/ and the application's name
+ * @param baseDirectory directory in which the LockService bean finds the names that do not begin with a slash. Default: none
  * @param client how the client calls the cell
  * @param config the settings that are imported from the cell
  * @param session options of the sessions that own the application's locks and registrations
@@ -43,10 +46,7 @@ import org.springframework.core.env.Environment;
 @ConfigurationProperties("lockservice")
 record LockServiceProperties(
         @DefaultValue("true") boolean enabled,
-
-        @DefaultValue({"http://127.0.0.1:7301", "http://127.0.0.1:7302", "http://127.0.0.1:7303"})
-        List<String> urls,
-
+        @DefaultValue List<String> urls,
         @Nullable String cellId,
         @DefaultValue("false") boolean failFast,
         @Nullable String instanceId,
@@ -57,6 +57,7 @@ record LockServiceProperties(
         @Nullable String bearerToken,
         @Nullable Path bearerTokenFile,
         @Nullable String directory,
+        @Nullable String baseDirectory,
         @DefaultValue Client client,
         @DefaultValue Config config,
         @DefaultValue Session session,

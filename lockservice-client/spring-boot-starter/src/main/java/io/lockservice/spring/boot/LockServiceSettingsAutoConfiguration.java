@@ -1,7 +1,9 @@
 package io.lockservice.spring.boot;
 
+import io.lockservice.client.LockServiceClient;
 import io.lockservice.spring.boot.config.ImportedSettings;
 import io.lockservice.spring.boot.config.SettingsWatchConfiguration;
+import java.util.Optional;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -20,6 +22,16 @@ import org.springframework.context.annotation.Import;
 @ConditionalUnlessOff("lockservice.config.watch")
 @Import(SettingsWatchConfiguration.class)
 class LockServiceSettingsAutoConfiguration {
+    /** The changes come from the cell of the import. The application's own {@code LockService} may use another. */
+    @Bean
+    SettingsWatchConfiguration.Source lockServiceSettingsSource(
+            LockServiceClient client, Optional<CellConnection> connection) {
+        return new SettingsWatchConfiguration.Source(() -> connection
+                .filter(each -> each.hasChosen(client))
+                .map(CellConnection::configured)
+                .orElse(client));
+    }
+
     @Bean
     @ConditionalOnMissingClass("org.springframework.cloud.context.refresh.ContextRefresher")
     SmartInitializingSingleton lockServiceSettingsStay() {

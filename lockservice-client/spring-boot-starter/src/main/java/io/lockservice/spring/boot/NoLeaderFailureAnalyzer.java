@@ -10,7 +10,7 @@ final class NoLeaderFailureAnalyzer extends AbstractFailureAnalyzer<NoLeaderExce
     protected FailureAnalysis analyze(Throwable rootFailure, NoLeaderException cause) {
         return new FailureAnalysis(
                 "The application needs the lockservice cell to start, but: " + cause.getMessage(),
-                "Start the cell, or correct lockservice.urls. An application can start without its cell if"
+                "Start the cell, or correct lockservice.urls or LOCKSERVICE_CELL. An application can start without its cell if"
                         + " lockservice.fail-fast is false, and no bean opens a session when it is created:"
                         + " let it inject RenewingSession.",
                 cause);

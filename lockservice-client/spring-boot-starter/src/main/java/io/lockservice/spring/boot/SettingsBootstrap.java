@@ -89,7 +89,7 @@ final class SettingsBootstrap implements ApplicationListener<SpringApplicationEv
         settings = properties.enabled() ? settings : null;
         // The cell of a test starts later, and is empty then.
         if (settings != null && !isTestWithCell(application)) {
-            try (LockServiceClient client = LockServiceClient.connect(options(properties, application))) {
+            try (LockServiceClient client = LockServiceClient.connect(options(properties, environment, application))) {
                 settings.load(client, environment, log);
             } catch (RuntimeException failed) {
                 failure = new Failure(properties, failed);
@@ -130,8 +130,9 @@ final class SettingsBootstrap implements ApplicationListener<SpringApplicationEv
                 && TestCellCustomizer.hasCell(main);
     }
 
-    private static ClientOptions options(LockServiceProperties properties, SpringApplication application) {
-        ClientOptions options = ClientOptionsMapper.access(properties);
+    private static ClientOptions options(
+            LockServiceProperties properties, ConfigurableEnvironment environment, SpringApplication application) {
+        ClientOptions options = ClientOptionsMapper.access(properties, environment);
         ClientOptionsMapper.calls(options, properties.client());
         SpringFactoriesLoader.loadFactories(ClientOptionsCustomizer.class, application.getClassLoader())
                 .forEach(each -> each.customize(options));

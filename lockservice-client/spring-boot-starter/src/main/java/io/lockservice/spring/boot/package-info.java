@@ -4,7 +4,9 @@
  * <p>Each optional library has its own auto-configuration class. Only that class, and the classes that it creates, may use the library.
  *
  * <p><b>Properties.</b> An empty value counts as not set. If you define your own client bean, neither the properties nor the customizers
- * apply to it. A property that has no effect normally causes only a warning. The exception is {@code lockservice.leader.roles}, which lists
+ * apply to it. The same holds for your own {@code LockService} bean, whose connection the starter shares.
+ *
+ * <p>A property that has no effect normally causes only a warning. The exception is {@code lockservice.leader.roles}, which lists
  * the roles to elect leaders for. Startup fails if these elections cannot run because:
  *
  * <ul>
@@ -29,7 +31,8 @@
  *   <li>The starter lowers the default of {@code spring.cloud.loadbalancer.cache.ttl} to 1 s.
  * </ul>
  *
- * <p><b>Elections.</b> Each role has its own election, whose lock is {@code locks/ROLE} in the application's directory. If you define your
+ * <p><b>Elections.</b> {@link io.lockservice.Leads} describes a leader that is a bean. The rest is about {@code lockservice.leader.roles}.
+ * Each role has its own election, whose lock is {@code locks/ROLE} in the application's directory. If you define your
  * own {@code LockServiceLockRegistry}, the lock comes from that registry instead. Each role has the beans {@code Context} and
  * {@code LockRegistryLeaderInitiator}, with the role as their qualifier. If you define an initiator for a role, it replaces the starter's
  * initiator for that role only.

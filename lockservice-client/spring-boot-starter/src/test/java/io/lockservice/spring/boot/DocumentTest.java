@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What docs/using/spring-boot.md says about the code. */
 class DocumentTest {
@@ -15,5 +17,12 @@ class DocumentTest {
     @Test
     void theProgramIsTheOneThatIsTested() throws IOException {
         assertTrue(Files.readString(PAGE).contains("```java\n" + Files.readString(PROGRAM) + "```\n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Importer", "Cleaner"})
+    void theLeadersAreThoseThatAreTested(String name) throws IOException {
+        String source = Files.readString(Path.of("src/test/java/com/example/leaders", name + ".java"));
+        assertTrue(Files.readString(PAGE).contains(source.substring(source.indexOf("@Component"))));
     }
 }

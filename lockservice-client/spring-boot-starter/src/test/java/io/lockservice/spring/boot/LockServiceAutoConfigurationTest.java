@@ -115,6 +115,7 @@ class LockServiceAutoConfigurationTest {
             "lockservice.authority=missing.pem",
             "lockservice.certificate=alone.pem",
             "lockservice.key=alone.key",
+            "lockservice.base-directory=orders",
             "lockservice.bearer-token-file=missing.token",
             "lockservice.client.operation-timeout=0s",
             "lockservice.client.drift-percent=51"

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.lockservice.LockService;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.testkit.LockServiceCell;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +29,9 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
 
 /** What an application reads at its start. */
 @Tag("long")
@@ -230,5 +234,25 @@ class SettingsImportTest extends SettingsFixture {
         ConfigurableApplicationContext context = start(Starter.class, "lockservice.config.watch=false");
         assertEquals("1", context.getEnvironment().getProperty("a"));
         assertThat(context.getBeanDefinitionNames()).doesNotContain("lockServiceSettingsWatcher");
+    }
+
+    @Test
+    void theSettingsAndTheirChangesComeFromTheCellOfTheVariable() {
+        write("shop.yml", "drink: tea");
+        StandardEnvironment environment = ConnectionTest.withVariables(
+                new StandardEnvironment(), Map.of("LOCKSERVICE_CELL", String.join(",", network.urls())));
+        try (LockServiceCell other = LockServiceCell.builder().replicas(1).start();
+                ConfigurableApplicationContext context = start(
+                        builder -> builder.environment(environment)
+                                .initializers((GenericApplicationContext beans) ->
+                                        beans.registerBean(LockService.class, () -> LockService.connect(other.urls()))),
+                        Starter.class,
+                        "lockservice.urls=")) {
+            assertEquals("tea", context.getEnvironment().getProperty("drink"));
+            write("shop.yml", "drink: coffee");
+            until(
+                    "the change arrives",
+                    () -> "coffee".equals(context.getEnvironment().getProperty("drink")));
+        }
     }
 }

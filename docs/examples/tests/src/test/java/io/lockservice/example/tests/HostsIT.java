@@ -43,7 +43,9 @@ class HostsIT {
     private static final String FULL_WITH_OLD_NETTY = "old-netty";
     private static final String BOTH_STARTERS = "both-starters";
     private static final String SHADED = "<artifactId>lockservice-spring-boot-starter-shaded</artifactId>";
-    private static final String LEADS = "(this instance leads: )";
+    private static final String LEADS = "(this instance leads: (?!importer))";
+    private static final String IMPORTER =
+            "lockservice-client/spring-boot-starter/src/test/java/com/example/leaders/Importer.java";
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -122,6 +124,9 @@ class HostsIT {
         // One run of Maven builds all, so their names must differ.
         Path application = builds.add(name, pom.replace(">com.example<", ">com.example.boot-" + name + "<"));
         write(application.resolve("src/main/java/com/example/orders/OrdersApplication.java"), block(page(), "```java"));
+        write(
+                application.resolve("src/main/java/com/example/orders/Importer.java"),
+                Files.readString(ROOT.resolve(IMPORTER)).replace("example.leaders", "example.orders"));
         write(application.resolve("src/main/resources/application.yml"), block(page(), "```yaml"));
         return application;
     }
@@ -173,6 +178,7 @@ class HostsIT {
         String port = application.await("^set in the cell: Tomcat started on port (\\d+)");
         awaitOnce(application, "(only this instance writes the report now)");
         awaitOnce(application, LEADS);
+        awaitOnce(application, "(this instance leads: importer)");
         awaitReply("GET", port, "/ask", "another instance has 3");
     }
 

@@ -2,6 +2,7 @@ package io.lockservice.spring.boot.check;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.spi.Setting;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
@@ -137,7 +138,7 @@ public final class PropertyCheck implements SmartInitializingSingleton {
             return roles.isEmpty() ? null : whyNoElection();
         }
         if (key.matches("lockservice\\.(authority|certificate)") && !hasTls()) {
-            return "No address in lockservice.urls begins with https.";
+            return "No address of the cell begins with https.";
         }
         return USES.stream()
                 .filter(use -> use.keys().matcher(key).matches() && !isOfStarter(use.bean()) && !isSwitchedOff(key))
@@ -148,7 +149,8 @@ public final class PropertyCheck implements SmartInitializingSingleton {
 
     private @Nullable String whyNoElection() {
         if (!ClassUtils.isPresent(INTEGRATION, context.getClassLoader())) {
-            return "An election needs Spring Integration. Add spring-boot-starter-integration to the dependencies.";
+            return "An election needs Spring Integration. Add spring-boot-starter-integration to the dependencies."
+                    + " A bean with @Leads needs neither that nor this property.";
         }
         return context.getBeanProvider(LockServiceClient.class).getIfUnique() == null
                 ? "An election needs one LockServiceClient. Mark one of the application's clients as @Primary."
@@ -158,7 +160,8 @@ public final class PropertyCheck implements SmartInitializingSingleton {
     private boolean hasTls() {
         return Binder.get(context.getEnvironment())
                 .bind("lockservice.urls", Bindable.listOf(String.class))
-                .orElseGet(List::of)
+                .map(urls -> String.join("", urls).isBlank() ? null : urls)
+                .orElseGet(() -> List.of(context.getEnvironment().getProperty(Setting.URLS.variable(), "")))
                 .stream()
                 .anyMatch(url -> url.toLowerCase(Locale.ROOT).contains("https:"));
     }

@@ -1,6 +1,7 @@
 package io.lockservice.spring.boot.config;
 
 import io.lockservice.client.LockServiceClient;
+import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -14,9 +15,12 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnClass(ContextRefresher.class)
 @ConditionalOnBean({RefreshScope.class, ContextRefresher.class})
 public class SettingsWatchConfiguration {
+    /** Gives the client through which the changes arrive. */
+    public record Source(Supplier<LockServiceClient> client) {}
+
     @Bean
     SettingsWatcher lockServiceSettingsWatcher(
-            LockServiceClient client, ImportedSettings settings, ConfigurableApplicationContext context) {
-        return new SettingsWatcher(client, settings, new SettingsRefresh(settings, context));
+            Source source, ImportedSettings settings, ConfigurableApplicationContext context) {
+        return new SettingsWatcher(source.client().get(), settings, new SettingsRefresh(settings, context));
     }
 }

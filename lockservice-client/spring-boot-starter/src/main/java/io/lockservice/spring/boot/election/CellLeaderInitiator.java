@@ -1,15 +1,18 @@
 package io.lockservice.spring.boot.election;
 
+import io.lockservice.LeadershipEvent;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.election.ElectionOptions;
 import io.lockservice.client.election.LeaderElection;
+import io.lockservice.client.election.Leadership;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.spring.boot.shutdown.RunningTasks;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
  * The election of the superclass never runs: it unlocks before it tells the listeners, and miscounts its holds after an outage.
  */
 public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
-        implements ApplicationListener<ContextClosedEvent>, PriorityOrdered {
+        implements Contender, ApplicationListener<ContextClosedEvent>, PriorityOrdered {
     private static final System.Logger LOG = PlainLog.of(CellLeaderInitiator.class);
 
     /** After whatever may do the leader's work, but before the consumers of channels, which listeners may need. */
@@ -106,6 +109,11 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
     @Override
     public void setHeartBeatMillis(long value) {
         heartBeatMs = Math.max(1, value);
+    }
+
+    @Override
+    public Set<String> locks() {
+        return Set.of(node);
     }
 
     @Override
@@ -218,19 +226,26 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
 
     private final class Events implements ElectionEvents.Listeners {
         @Override
-        public List<Runnable> granted() {
-            return calls(
+        public List<Runnable> granted(Leadership leadership) {
+            List<Runnable> all = new ArrayList<>(announcements(leadership, true));
+            all.addAll(calls(
                     new OnGrantedEvent(CellLeaderInitiator.this, context, role),
-                    own -> own.publishOnGranted(CellLeaderInitiator.this, context, role));
+                    own -> own.publishOnGranted(CellLeaderInitiator.this, context, role)));
+            return all;
         }
 
         @Override
-        public List<Runnable> revoked() {
+        public List<Runnable> revoked(Leadership leadership) {
             List<Runnable> all = calls(
                     new OnRevokedEvent(CellLeaderInitiator.this, context, role),
                     own -> own.publishOnRevoked(CellLeaderInitiator.this, context, role));
             all.add(() -> endpoints.await(tasks.timeout()));
+            all.addAll(announcements(leadership, false));
             return all;
+        }
+
+        private List<Runnable> announcements(Leadership leadership, boolean leads) {
+            return listeners.calls(new LeadershipEvent(role, leads, leadership.token(), leadership.sequencer()));
         }
 
         @Override

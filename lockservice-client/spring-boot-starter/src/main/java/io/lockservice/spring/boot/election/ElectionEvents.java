@@ -22,9 +22,9 @@ final class ElectionEvents implements Candidate {
 
     /** What the application hears. Each method returns the calls to make, in order. */
     interface Listeners {
-        List<Runnable> granted();
+        List<Runnable> granted(Leadership leadership);
 
-        List<Runnable> revoked();
+        List<Runnable> revoked(Leadership leadership);
 
         /** For each heartbeat while this instance does not lead. */
         List<Runnable> following();
@@ -94,7 +94,7 @@ final class ElectionEvents implements Candidate {
             ending.granting.interrupt();
         }
         if (ending.isAnnounced) {
-            thread.add(() -> tell(listeners::revoked, this::call));
+            thread.add(() -> tell(() -> listeners.revoked(ending.leadership), this::call));
         }
         thread.add(ending.over::countDown);
     }
@@ -199,7 +199,7 @@ final class ElectionEvents implements Candidate {
             begun.isAnnounced = true;
         }
         thread.continueWith(List.of(() -> resignIfFailed(begun)));
-        if (!tell(listeners::granted, listener -> callWhileLeading(begun, listener))) {
+        if (!tell(() -> listeners.granted(begun.leadership), listener -> callWhileLeading(begun, listener))) {
             failed(begun);
         }
     }

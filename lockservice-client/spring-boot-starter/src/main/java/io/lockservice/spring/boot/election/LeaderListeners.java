@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot.election;
 
+import io.lockservice.LeadershipEvent;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.AbstractApplicationEventMulticaster;
 import org.springframework.context.event.ApplicationEventMulticaster;
 import org.springframework.context.event.ApplicationListenerMethodAdapter;
@@ -69,6 +71,12 @@ final class LeaderListeners {
             }
         }
         return all;
+    }
+
+    /** One call for each listener of {@code change}. */
+    List<Runnable> calls(LeadershipEvent change) {
+        ApplicationEvent event = new PayloadApplicationEvent<>(this, change);
+        return of(event).stream().<Runnable>map(each -> () -> call(each, event)).toList();
     }
 
     /** Calls one listener. Spring's multicaster knows how to skip a lambda that is for other events. */

@@ -1,4 +1,4 @@
-/** Leader election with the events of Spring Integration. Not for applications. */
+/** Leader election for beans, and for the roles of Spring Integration. Not for applications. */
 @NullMarked
 package io.lockservice.spring.boot.election;
 

@@ -1,0 +1,331 @@
+package io.lockservice.spring.boot;
+
+import static io.lockservice.process.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.example.leaders.Cleaner;
+import com.example.leaders.Importer;
+import io.lockservice.CellFile;
+import io.lockservice.Hold;
+import io.lockservice.LeaderWork;
+import io.lockservice.LeadershipEvent;
+import io.lockservice.Leads;
+import io.lockservice.LockService;
+import io.lockservice.WriteOption;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.service.LockServices;
+import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.TestPropertySource;
+
+/** Beans with {@link Leads}, and the events of both kinds of leaders. */
+@Tag("long")
+@Timeout(300)
+@LockServiceTest(replicas = 1)
+@SuppressWarnings("NullAway.Init")
+class LeaderBeansTest {
+    private static final String LONG_LEASE = "lockservice.session.lease=10m";
+
+    private LockServiceCell cell;
+    private Instances instances;
+    private LockService observer;
+
+    @Leads("${role:dispatcher}")
+    record Dispatcher(LeaderWork<?> work) implements LeaderWork<Exception> {
+        @Override
+        public void lead(Hold hold) throws Exception {
+            work.lead(hold);
+        }
+    }
+
+    @Leads("dispatcher")
+    static final class NoWork {}
+
+    @EnableScheduling
+    static final class Schedules {}
+
+    record Events(BlockingQueue<LeadershipEvent> all) {
+        @EventListener
+        void changed(LeadershipEvent event) {
+            all.add(event);
+        }
+    }
+
+    /** Has the last phase, like any bean that does not choose one. */
+    record Database(BlockingQueue<String> diary, AtomicBoolean isOpen) implements SmartLifecycle {
+        @Override
+        public void start() {
+            isOpen.set(diary.add("database starts"));
+        }
+
+        @Override
+        public void stop() {
+            isOpen.set(false);
+            diary.add("database stops");
+        }
+
+        @Override
+        public boolean isRunning() {
+            return isOpen.get();
+        }
+    }
+
+    @BeforeEach
+    void connect(LockServiceCell shared) {
+        cell = shared;
+        instances = new Instances(cell);
+        observer = LockServices.over(cell.client("observer"), SessionOptions.named("observer"));
+    }
+
+    @AfterEach
+    void close() {
+        instances.close();
+        observer.close();
+    }
+
+    private static Consumer<AnnotationConfigApplicationContext> leader(LeaderWork<?> work) {
+        return context -> context.registerBean("dispatcher", Dispatcher.class, () -> new Dispatcher(work));
+    }
+
+    private LeaderWork<?> noting(String name) {
+        return hold -> {
+            instances.diary.add(name + " works");
+            hold.waitLost();
+        };
+    }
+
+    @Test
+    void theLeaderHasAllBeansUntilItsLastWrite() throws Exception {
+        String file = instances.directory + "/position";
+        var first = instances.start(
+                "a",
+                context -> {
+                    context.registerBean(Database.class, () -> new Database(instances.diary, new AtomicBoolean()));
+                    context.registerBean(ThreadPoolTaskExecutor.class);
+                    leader(hold -> {
+                                noting("a").lead(hold);
+                                String position = context.getBean(ThreadPoolTaskExecutor.class)
+                                        .submit(() -> "7")
+                                        .get();
+                                context.getBean(LockService.class).write(file, position, WriteOption.fencedBy(hold));
+                                instances.diary.add("a has saved");
+                            })
+                            .accept(context);
+                },
+                LONG_LEASE);
+        instances.expect("database starts", "a works");
+        CompletableFuture<Optional<CellFile>> found = new CompletableFuture<>();
+        instances.start("b", leader(hold -> found.complete(observer.read(file))));
+        instances.awaitCandidates(2);
+        first.close();
+        instances.expect("a has saved", "database stops");
+        assertEquals("7", found.get().orElseThrow().text());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theEventsOfEachTermCarryItsToken(boolean isBean) throws Exception {
+        Events events = new Events(new LinkedBlockingQueue<>());
+        Consumer<AnnotationConfigApplicationContext> listener =
+                context -> context.registerBean(Events.class, () -> events);
+        var context = isBean
+                ? instances.start("a", listener.andThen(leader(Hold::waitLost)), LONG_LEASE)
+                : instances.start("a", listener, LONG_LEASE, Instances.ROLE);
+        LeadershipEvent first = events.all().take();
+        long token = observer.leader(instances.leadership).orElseThrow().token();
+        assertEquals(new LeadershipEvent("dispatcher", true, token, first.sequencer()), first);
+        cell.restart(1);
+        observer.write(instances.directory + "/file", "text", WriteOption.fencedBy(first.sequencer()));
+
+        context.getBean(LockServiceClient.class).sessions().forEach(cell::expire);
+        assertEquals(
+                new LeadershipEvent("dispatcher", false, token, first.sequencer()),
+                events.all().take());
+        LeadershipEvent second = events.all().take();
+        assertTrue(second.leads() && second.token() > token);
+        context.close();
+        assertFalse(events.all().remove().leads());
+    }
+
+    @Test
+    void aLeaderReturnsAfterAnErrorAndAfterAStop() throws Exception {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        var context = instances.start(
+                "a",
+                leader(hold -> {
+                    if (!hasFailed.getAndSet(true)) {
+                        throw new IOException("a bad record");
+                    }
+                    noting("a").lead(hold);
+                }),
+                LONG_LEASE,
+                "role=" + instances.leadership);
+        instances.expect("a works");
+        context.stop();
+        assertEquals("", instances.holder(instances.leadership));
+        context.start();
+        instances.expect("a works");
+        assertEquals("a", instances.holder(instances.leadership));
+    }
+
+    @Test
+    void theWorkMayCloseTheContext() throws Exception {
+        CompletableFuture<AnnotationConfigApplicationContext> started = new CompletableFuture<>();
+        started.complete(instances.start(
+                "a",
+                leader(hold -> {
+                    started.get().close();
+                    instances.diary.add("interrupted: " + Thread.interrupted());
+                }),
+                LONG_LEASE,
+                "spring.lifecycle.timeout-per-shutdown-phase=1h"));
+        instances.expect("interrupted: false");
+        until("the lock is free", () -> instances.holder(instances.leadership).isEmpty());
+    }
+
+    @Test
+    void workThatOutlastsTheStopKeepsItsLock() throws Exception {
+        CountDownLatch over = new CountDownLatch(1);
+        var context = instances.start(
+                "a",
+                leader(hold -> {
+                    instances.diary.add("a works");
+                    Instances.workUntil(over);
+                }),
+                LONG_LEASE,
+                "spring.lifecycle.timeout-per-shutdown-phase=50ms");
+        instances.expect("a works");
+        context.stop();
+        assertEquals("a", instances.holder(instances.leadership));
+        over.countDown();
+        until("the lock is free", () -> instances.holder(instances.leadership).isEmpty());
+    }
+
+    @Test
+    void aLeaderThatCannotRunFailsTheStart() {
+        assertFails("implements LeaderWork", context -> context.register(NoWork.class));
+        assertFails(
+                "singleton",
+                leader(Hold::waitLost)
+                        .andThen(context ->
+                                context.getBeanDefinition("dispatcher").setScope("prototype")));
+        assertFails("its own application", leader(Hold::waitLost), Instances.ROLE);
+        assertFails("the name of a node", leader(Hold::waitLost), "role=/leader");
+    }
+
+    private void assertFails(String words, Consumer<AnnotationConfigApplicationContext> beans, String... properties) {
+        String failure = assertThrows(RuntimeException.class, () -> instances.start("a", beans, properties))
+                .toString();
+        assertTrue(failure.contains(words), failure);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void theLeadersOfTheManualWork(CapturedOutput output) throws Exception {
+        for (String name : List.of("a", "b")) {
+            var context = instances.start(
+                    name, beans -> beans.register(Schedules.class, Importer.class, Cleaner.class), LONG_LEASE);
+            until(
+                    "it imports",
+                    () -> instances
+                            .holder(instances.directory + "/locks/importer")
+                            .equals(name));
+            until(
+                    "it cleans",
+                    () -> observer.leader(instances.directory + "/locks/cleaner")
+                            .filter(leader -> output.getOut().contains("cleans with token " + leader.token()))
+                            .isPresent());
+            context.close();
+        }
+        assertTrue(observer.read("/ls/local/orders/position").isPresent());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import(Instances.Starter.class)
+    static class Cached {
+        static volatile String urls = "";
+
+        @Bean
+        LockService own(Environment environment) {
+            return LockService.builder()
+                    .urls(urls)
+                    .name(environment.getRequiredProperty("lockservice.instance-id"))
+                    .connect();
+        }
+
+        @Bean
+        @Leads("importer")
+        LeaderWork<RuntimeException> importer() {
+            return Hold::waitLost;
+        }
+    }
+
+    @ContextConfiguration(classes = Cached.class)
+    @TestPropertySource(properties = {Instances.ROLE, "lockservice.instance-id=First"})
+    static class First {}
+
+    @TestPropertySource(properties = "lockservice.instance-id=Second")
+    static class Second extends First {}
+
+    @Test
+    void theCachedContextOfTheRunningTestLeads() throws Exception {
+        Cached.urls = String.join(",", cell.urls());
+        List<TestContext> used = new ArrayList<>();
+        try {
+            for (First test : List.of(new First(), new Second(), new First())) {
+                TestContextManager spring = new TestContextManager(test.getClass());
+                used.add(spring.getTestContext());
+                spring.beforeTestClass();
+                spring.prepareTestInstance(test);
+                String name = test.getClass().getSimpleName();
+                for (String role : List.of("importer", "dispatcher")) {
+                    until(
+                            name + " leads as " + role,
+                            () -> instances
+                                    .holder("/ls/local/application/locks/" + role)
+                                    .equals(name));
+                }
+                spring.afterTestClass();
+            }
+        } finally {
+            used.forEach(each -> each.markApplicationContextDirty(DirtiesContext.HierarchyMode.EXHAUSTIVE));
+        }
+    }
+}
