@@ -1,6 +1,9 @@
 package lockservice
 
-import "errors"
+import (
+	"errors"
+	"strings"
+)
 
 // An Error is a refusal of the cell, or a call that did not get an answer. Compare it with [errors.Is].
 type Error struct {
@@ -37,6 +40,7 @@ var (
 	ErrClosed = &Error{Code: "closed", Detail: "this client is closed"}
 
 	errUnauthenticated = &Error{Code: "unauthenticated"}
+	errNotEmpty        = &Error{Code: "not-empty"}
 )
 
 func (e *Error) Error() string {
@@ -64,6 +68,20 @@ func (e *Error) Unwrap() error {
 
 func (e *Error) because(cause error) *Error {
 	return &Error{Code: e.Code, Detail: e.Detail, cause: cause}
+}
+
+// advised replaces the cell's advice in a refusal of this kind. That follows the last semicolon, and is for users of HTTP.
+func advised(err error, kind *Error, advice string) error {
+	refusal, ok := err.(*Error)
+	if !ok || !refusal.Is(kind) {
+		return err
+	}
+	fitted := *refusal
+	if end := strings.LastIndex(fitted.Detail, "; "); end >= 0 {
+		fitted.Detail = fitted.Detail[:end]
+	}
+	fitted.Detail += "; " + advice
+	return &fitted
 }
 
 // withoutEffect is for a write whose session is closed after a failure, which undoes the write.

@@ -140,5 +140,5 @@ func (w *wait) failure(ctx context.Context, err error) error {
 		// The end of the context alone would hide why the wait was in vain.
 		return fmt.Errorf("%w; the cell had refused: %s", withoutEffect(err), w.refusal.Error())
 	}
-	return withoutEffect(err)
+	return advised(withoutEffect(err), ErrLockHeld, "wait for it with Lock, or try again later")
 }

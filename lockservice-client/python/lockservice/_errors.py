@@ -63,6 +63,12 @@ _BY_CODE = {
 }
 
 
+def advise(error: Error, advice: str) -> None:
+    """Replaces the cell's advice, which follows the last semicolon and is for users of HTTP."""
+    error.detail = f"{error.detail.rsplit('; ', 1)[0]}; {advice}"
+    error.args = (error.code, error.detail, error.problem)
+
+
 def refusal(problem: dict[str, Any]) -> Error:
     """The error for a problem that the cell has sent."""
     return _BY_CODE.get(problem["code"], Error)(problem["code"], problem.get("detail", ""), problem)

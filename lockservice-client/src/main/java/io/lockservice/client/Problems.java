@@ -9,6 +9,7 @@ import io.lockservice.client.calls.Records;
 import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Response;
+import io.lockservice.text.Advice;
 import java.util.List;
 import java.util.Set;
 
@@ -54,6 +55,14 @@ public final class Problems {
             }
         }
         return failure;
+    }
+
+    /** The detail with {@code advice} in place of the cell's, which is for users of HTTP. What the client itself has said stays. */
+    public static String advised(LockServiceException refusal, String advice) {
+        String ofCell = Refusal.of(refusal).detail();
+        return ofCell.isEmpty()
+                ? refusal.detail()
+                : refusal.detail().replace(ofCell, Advice.removedFrom(ofCell) + "; " + advice);
     }
 
     private static LockServiceException exception(String code, String detail, Refusal said) {

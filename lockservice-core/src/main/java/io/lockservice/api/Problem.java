@@ -75,6 +75,11 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
                 new InOperation(index, problem.extras()));
     }
 
+    /** Returns the problem for an ACL rule in a cell without strict ACLs. Its text is stored, like that of {@link #noSuchNode}. */
+    public static Problem needsStrictAcls() {
+        return badField("name", "rules need a closed cell; run lockctl acl close first");
+    }
+
     /** Additional data of a problem. */
     public sealed interface Extras {}
 

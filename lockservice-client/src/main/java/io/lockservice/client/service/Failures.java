@@ -6,11 +6,15 @@ import io.lockservice.LockLostException;
 import io.lockservice.UnavailableException;
 import io.lockservice.UnknownOutcomeException;
 import io.lockservice.VersionMismatchException;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.internal.Finality;
+import io.vertx.core.Future;
 import java.util.Objects;
 
 /** Turns the full client's exceptions into those of {@link io.lockservice.LockService}. */
@@ -35,6 +39,17 @@ final class Failures {
         return cancellation.getCause() instanceof OutcomeUnknownException unknown ? unknown : closed();
     }
 
+    /** Gives the call's refusal with this code advice that fits the method which the program has called. */
+    static <T> Pending<T> advising(Pending<T> call, ProblemCode code, String advice) {
+        return new Pending<>(
+                call.future()
+                        .recover(failure -> Future.failedFuture(
+                                failure instanceof LockServiceException said && Problems.isCode(said, code)
+                                        ? new LockServiceException(said.code(), Problems.advised(said, advice), said)
+                                        : failure)),
+                call::cancel);
+    }
+
     /** The result has the stack of the thread that calls this. */
     static Throwable translated(Throwable failure) {
         if (failure instanceof OfWork) {
@@ -50,7 +65,8 @@ final class Failures {
             return new UnavailableException(said.detail() + " (" + said.code() + ")", said);
         }
         return switch (said.code()) {
-            case "lock-held", "lock-delayed" -> new LockBusyException(said.detail(), said);
+            case "lock-held", "lock-delayed" ->
+                new LockBusyException(Problems.advised(said, "wait longer, or try again later"), said);
             case "generation-mismatch" -> new VersionMismatchException(said.detail(), said);
             case "sequencer-invalid" -> new LockLostException(said.code(), said.detail(), said);
             case Finality.CLIENT_CLOSED, SessionExpiredException.CLOSED ->

@@ -142,7 +142,7 @@ final class AclWrites {
 
     private @Nullable Problem whyNoRule(Name rule, @Nullable Node home) {
         if (!state.hasStrictAcls()) {
-            return Problem.badField("name", "rules need a closed cell; run lockctl acl close first");
+            return Problem.needsStrictAcls();
         } else if (!state.rules().hasRoomFor(rule)) {
             return Problem.badField(
                     "name", "a cell has at most " + AclRules.MOST + " rules; remove one, or use a prefix");

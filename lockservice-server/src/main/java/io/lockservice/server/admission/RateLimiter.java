@@ -81,7 +81,7 @@ final class RateLimiter {
             return new Problem(
                     ProblemCode.RATE_LIMITED,
                     "'" + principal + "' makes more than " + requestsPerSecond
-                            + " requests a second; nothing was done. Wait with waitMs or an event stream instead of asking"
+                            + " requests a second; nothing was done. Wait for locks and watch for changes instead of asking"
                             + " again and again",
                     new Problem.Quota(QUOTAS_PRINCIPAL_REQUESTS.key()));
         }

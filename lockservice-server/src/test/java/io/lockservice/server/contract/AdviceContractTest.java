@@ -84,4 +84,13 @@ final class AdviceContractTest extends ContractTest {
         expect(transaction("delete", "none"), "no-such-node", "or the name is wrong");
         expect(transaction("mkdir", "none/a"), "no-such-node", "make it first");
     }
+
+    @Test
+    void aHolderIsNotToldToWaitForItself() {
+        String name = unique("own");
+        String session = open();
+        granted(name, session, "{\"mode\":\"shared\"}");
+        String body = "{\"then\":[{\"op\":\"acquire\",\"name\":\"" + printed(name) + "\"}]}";
+        expect(send("POST", "/v1/txn", body, as(session)), "lock-held", "release it first, then ask again");
+    }
 }

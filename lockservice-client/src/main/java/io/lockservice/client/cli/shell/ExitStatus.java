@@ -39,6 +39,8 @@ public final class ExitStatus {
     static final int COMMAND_NOT_EXECUTABLE = 126;
     static final String UNREACHABLE_CODE = "unreachable";
 
+    private static final String WAIT_LONGER = "wait longer with --wait, or try again later";
+
     private static final Set<ProblemCode> USAGE_CODES = Set.of(ProblemCode.BAD_NAME, ProblemCode.BAD_REQUEST);
 
     private ExitStatus() {}
@@ -72,7 +74,7 @@ public final class ExitStatus {
     /** Returns one line that says what is wrong and what to do. */
     public static String detail(Throwable failure) {
         if (failure instanceof LockHeldException held && !held.holders().isEmpty()) {
-            return "the lock is " + holders(held) + "; wait longer with --wait, or try again later";
+            return "the lock is " + holders(held) + "; " + WAIT_LONGER;
         }
         if (failure instanceof NoLeaderException away && away.code().equals(UNREACHABLE_CODE)) {
             Throwable cause = away.getCause();
@@ -94,9 +96,11 @@ public final class ExitStatus {
         }
         if (failure instanceof LockServiceException refusal) {
             // The cell's advice names parameters of the HTTP API, for which lockctl has options.
-            return refusal.detail()
-                    .replace("or use recursive=true", "or use `lockctl rm -r`")
-                    .replace("wait for it with waitMs", "wait longer with --wait");
+            return switch (refusal.code()) {
+                case "not-empty" -> Problems.advised(refusal, "delete what is in it first, or use `lockctl rm -r`");
+                case "lock-held", "lock-delayed" -> Problems.advised(refusal, WAIT_LONGER);
+                default -> refusal.detail();
+            };
         }
         String message = failure.getMessage();
         return failure instanceof CommandFailure && message != null ? message : failure.toString();

@@ -701,7 +701,7 @@ public final class Exchange {
     void fail(@Nullable Answer answer, Problem problem, @Nullable Request request) {
         transport.discardBody();
         report(problem, request);
-        Problem fitted = request == null ? problem : RefusalAdvice.fitted(problem, request);
+        Problem fitted = request == null ? problem : RefusalAdvice.fitted(problem, request, session());
         if (wait == null || !wait.endLongReply(fitted)) {
             replies.problem(answer, withStaleRead(fitted));
         }

@@ -2,12 +2,16 @@ package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
-import java.util.List;
+import io.lockservice.server.http.request.RequestSession;
+import io.lockservice.text.Advice;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Fits the advice of a refusal to the refused request. The advice is the text after the last semicolon.
+ * Fits the advice of a refusal to the refused request, by its code and that request.
  *
  * <p>The state machine gives one text to all requests with the same cause. It cannot change those texts, because outcomes are stored
  * with them and must be equal at replicas of all versions. So only the reply changes.
@@ -16,32 +20,28 @@ final class RefusalAdvice {
     private RefusalAdvice() {}
 
     /** Returns {@code problem} with advice that the sender of {@code request} can follow. The code and all other fields stay. */
-    static Problem fitted(Problem problem, Request request) {
-        int end = problem.detail().lastIndexOf("; ");
-        if (end < 0) {
-            return problem;
+    static Problem fitted(Problem problem, Request request, RequestSession session) {
+        String ending;
+        if (request instanceof Request.Transaction all && problem.extras() instanceof Problem.InOperation failed) {
+            ending = forOperation(problem.code(), all, failed, session);
+        } else {
+            ending = switch (problem.code()) {
+                // A handle has its own advice: to open the node again.
+                case NO_SUCH_NODE -> session.handleFor(request) == null ? forMissingNode(request) : null;
+                case SESSION_EXPIRED ->
+                    request instanceof Request.GetSession || request instanceof Request.CloseSession
+                            ? ", so it holds nothing"
+                            : null;
+                default -> problem.equals(Problem.needsStrictAcls()) ? "; run lockctl acl strict first" : null;
+            };
         }
-        String advice = problem.detail().substring(end);
-        String fitted = request instanceof Request.Transaction transaction
-                        && problem.extras() instanceof Problem.InOperation failed
-                ? forOperation(advice, transaction, failed.index())
-                : forRequest(advice, request);
-        return new Problem(problem.code(), problem.detail().substring(0, end) + fitted, problem.extras());
+        return ending == null
+                ? problem
+                : new Problem(problem.code(), Advice.removedFrom(problem.detail()) + ending, problem.extras());
     }
 
-    private static String forRequest(String advice, Request request) {
-        return switch (advice) {
-            case "; make it first" -> forMissingNode(advice, request);
-            case "; open a new one, nothing that the old one held is left" ->
-                request instanceof Request.GetSession || request instanceof Request.CloseSession
-                        ? ", so it holds nothing"
-                        : advice;
-            case "; run lockctl acl close first" -> "; run lockctl acl strict first";
-            default -> advice;
-        };
-    }
-
-    private static String forMissingNode(String advice, Request request) {
+    /** Null if the state machine's advice fits, as it does for other writes and for the history. */
+    private static @Nullable String forMissingNode(Request request) {
         if (request instanceof Request.GetLock || request instanceof Request.ForceRelease) {
             return ", so nobody holds its lock";
         } else if (request instanceof Request.DeleteNode) {
@@ -49,24 +49,34 @@ final class RefusalAdvice {
         } else if (request instanceof Request.Acquire acquire && acquire.create() != LockCreation.NEVER) {
             return "; it was deleted during the wait, so ask for the lock again";
         }
-        return request instanceof Request.Read ? "; check the name" : advice;
+        boolean readsNode = request instanceof Request.Cached
+                || (request instanceof Request.Read && request instanceof Request.OfNode);
+        return readsNode ? "; check the name" : null;
     }
 
-    /**
-     * An operation of a transaction can neither wait nor delete a tree. The refusal does not say which branch ran, so it gets advice only
-     * if that fits both.
-     */
-    private static String forOperation(String advice, Request.Transaction transaction, int index) {
-        String possible = advice.replace(", or use recursive=true", "").replace("wait for it with waitMs, or ", "");
-        List<String> byBranch = Stream.of(transaction.then(), transaction.otherwise())
-                .filter(branch -> index >= 0 && index < branch.size())
-                .map(branch -> forRequest(possible, branch.get(index)))
-                .distinct()
-                .toList();
-        return switch (byBranch.size()) {
-            case 0 -> possible;
-            case 1 -> byBranch.get(0);
-            default -> "";
+    /** An operation of a transaction can neither wait nor delete a tree. */
+    private static @Nullable String forOperation(
+            ProblemCode code, Request.Transaction all, Problem.InOperation failed, RequestSession session) {
+        return switch (code) {
+            case NOT_EMPTY -> "; delete what is in it first";
+            case LOCK_HELD, LOCK_DELAYED -> isHolder(session, failed.extras()) ? null : "; ask again later";
+            case NO_SUCH_NODE -> forMissingNodeAt(failed.index(), all);
+            default -> null;
         };
+    }
+
+    private static boolean isHolder(RequestSession session, Problem.Extras extras) {
+        return extras instanceof Problem.Held held
+                && held.holders().stream().anyMatch(each -> each.session().equals(session.id()));
+    }
+
+    /** The refusal does not say which branch ran, so it gets advice only if that fits both. */
+    private static @Nullable String forMissingNodeAt(int index, Request.Transaction all) {
+        return Stream.of(all.then(), all.otherwise())
+                .filter(branch -> index >= 0 && index < branch.size())
+                .map(branch -> Optional.ofNullable(forMissingNode(branch.get(index))))
+                .reduce((one, other) -> one.equals(other) ? one : Optional.of(""))
+                .flatMap(ending -> ending)
+                .orElse(null);
     }
 }
