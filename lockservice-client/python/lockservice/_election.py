@@ -39,7 +39,7 @@ class _Term:
     async def run(self, lead: Callable[[Lock], Any]) -> None:
         """Also keeps a SystemExit, which would otherwise leave the loop before the release."""
         try:
-            await lead(self.held)
+            await lead(self.held._begin_block())
         except BaseException as error:
             self.failure = error
 
@@ -109,7 +109,8 @@ class Candidacy:
                 except asyncio.CancelledError:
                     if term.failure:
                         raise term.failure from term.failure.__cause__
-                    return work.result()
+                    work.result()
+                    return
                 if term.failure and not isinstance(term.failure, (Exception, asyncio.CancelledError)):
                     raise term.failure
                 seconds = self._judge(term, await in_thread(term.is_confirmed))

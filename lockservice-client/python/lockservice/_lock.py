@@ -5,15 +5,16 @@
 from __future__ import annotations
 
 import math
+import sys
 import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
 
 from ._cell import BRIEF_SECONDS, path_of
 from ._clock import Stopwatch, backoff, pause
-from ._errors import Closed, Error, LockLost, NotFound, OutcomeUnknown, SessionExpired, Unavailable
+from ._errors import Closed, Error, LockHeld, LockLost, NotFound, OutcomeUnknown, SessionExpired, Unavailable, advise
 from ._replicas import log
-from ._session import Session, Sessions
+from ._session import Block, Session, Sessions
 
 _T = TypeVar("_T")
 
@@ -49,12 +50,32 @@ class Lock:
 
     def acquire(self) -> Lock:
         """Waits for the lock, also through outages once the client has reached the cell."""
+        return self._acquire_for(self._block())
+
+    def _block(self) -> Block:
+        # The cell has two names: its own, and "local".
+        return Block(self.name.split("/", 3)[-1], self._fields["mode"] == "shared", _runner())
+
+    def _begin_block(self) -> Lock:
+        """Notes that the calling thread or task works under this lock."""
+        assert self._session
+        self._session._block = self._block()
+        return self
+
+    def _acquire_for(self, block: Block) -> Lock:
         if self._is_used:
             raise RuntimeError(f"this object stands for one hold; call lock('{self.name}') again")
+        is_nested = self._sessions.is_blocked_by_itself(block)
+        nested = f"this thread or task already holds {self.name}, and a lock is not reentrant; use the outer hold"
+        if is_nested and self._wait == math.inf:
+            self._sessions.check_open()
+            raise Error("deadlock", nested)
         self._is_used, self._started = True, Stopwatch()
         try:
             self._acquire()
         except BaseException as error:
+            if isinstance(error, LockHeld):
+                advise(error, nested if is_nested else "give a longer wait, or try again later")
             if self._session:
                 # A cell that has not answered must not delay the caller a second time.
                 left = BRIEF_SECONDS + min(0, self._left())
@@ -155,7 +176,7 @@ class Lock:
 
     def __enter__(self) -> Lock:
         self._worker = threading.current_thread()
-        return self.acquire()
+        return self.acquire()._begin_block()
 
     def __exit__(self, *exception: object) -> None:
         self.release()
@@ -165,8 +186,9 @@ class Lock:
         import asyncio
 
         self._worker = threading.current_thread()
+        block = self._block()
         try:
-            return await in_thread(self.acquire)
+            return (await in_thread(lambda: self._acquire_for(block)))._begin_block()
         except asyncio.CancelledError:
             # The thread still waits.
             await in_thread(self.release)
@@ -180,6 +202,15 @@ class Lock:
         is_success = error is None or (isinstance(error, SystemExit) and not error.code)
         if is_success and self._session and self._session._loss and not self._session._is_told:
             raise LockLost("lock-lost", f"{self.name} was lost during the work, because {self._session._loss}")
+
+
+def _runner() -> object:
+    """The calling task, or outside a task the calling thread."""
+    try:
+        return sys.modules["asyncio"].current_task() or threading.current_thread()
+    except (KeyError, AttributeError, RuntimeError):
+        # asyncio is not imported, is being imported by another thread, or has no loop on this thread.
+        return threading.current_thread()
 
 
 async def in_thread(call: Callable[[], _T]) -> _T:

@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext, suppress
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from ._call import Timing
 from ._cell import BRIEF_SECONDS, Cell, Turns
@@ -37,6 +37,17 @@ _GRACE_SECONDS = 45
 
 # The sessions of all clients that the cell may still have.
 _open: set[Session] = set()
+
+
+class Block(NamedTuple):
+    """A `with` or a leader's work: the lock's name within the cell, and the thread or task that runs it."""
+
+    name: str
+    is_shared: bool
+    runner: object
+
+    def excludes(self, inner: Block) -> bool:
+        return self.runner is inner.runner and self.name == inner.name and not (self.is_shared and inner.is_shared)
 
 
 class Sessions:
@@ -83,6 +94,10 @@ class Sessions:
             for each in list(_open) if error.code == "sequencer-invalid" else ():
                 each._is_told |= each._sequencer in headers.values()
             raise
+
+    def is_blocked_by_itself(self, inner: Block) -> bool:
+        """Whether the thread or task that asks for a lock is inside a block that holds it."""
+        return any(each._block and each._block.excludes(inner) and not each._is_over for each in self._own())
 
     def _own(self) -> list[Session]:
         return [each for each in list(_open) if each._client is self and each._process == os.getpid()]
@@ -149,6 +164,7 @@ class Session:
         # The thread that works under its lock.
         self._worker: threading.Thread | None = None
         self._sequencer: str | None = None
+        self._block: Block | None = None
         self._is_over = False
         # Why it has ended, unless the program has closed it, and whether the program has seen the end.
         self._loss: str | None = None

@@ -79,6 +79,32 @@ class PythonTest(CellTest):
 
         asyncio.run(run())
 
+    def test_a_thread_does_not_wait_forever_for_its_own_block(self) -> None:
+        with self.client.lock(self.name) as held:
+            with self.assertRaises(lockservice.Error) as raised:
+                self.client.lock(self.name, shared=True).acquire()
+            self.assertEqual("deadlock", raised.exception.code)
+            started = time.monotonic()
+            with self.assertRaisesRegex(lockservice.LockHeld, "not reentrant"):
+                self.client.lock(self.name, wait=0.2).acquire()
+            self.assertGreater(time.monotonic() - started, 0.19)
+            held.release()
+            with self.client.lock(self.name, shared=True), self.client.lock(self.name, shared=True):
+                pass
+
+    def test_a_task_does_not_wait_forever_for_its_own_block(self) -> None:
+        async def nest(_: lockservice.Lock) -> None:
+            with self.assertRaisesRegex(lockservice.Error, "deadlock"):
+                async with self.client.lock(self.name):
+                    self.fail("the lock is held")
+
+        async def run() -> None:
+            async with self.client.lock(self.name) as held:
+                await nest(held)
+            await self.client.elect(self.name, nest)
+
+        asyncio.run(run())
+
     def test_close_ends_an_election_only_after_the_work(self) -> None:
         leads, leaders = threading.Event(), []
 
