@@ -42,7 +42,7 @@ func (c *Client) Read(ctx context.Context, name string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	response, err := c.Do(ctx, Request{Method: "GET", Path: path})
+	response, err := c.Do(ctx, Request{Method: "GET", Path: path, Header: filesView()})
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func (c *Client) Delete(ctx context.Context, name string, options ...WriteOption
 	if _, err = c.Do(ctx, Request{Method: "DELETE", Path: path, Header: header}); errors.Is(err, ErrNotFound) {
 		return false, nil
 	}
-	return err == nil, err
+	return err == nil, advised(err, errNotEmpty, "first delete the files and release the locks below it")
 }
 
 // List returns the names in a directory, without its own name before them. A missing directory has none.
@@ -90,7 +90,7 @@ func (c *Client) List(ctx context.Context, directory string) ([]string, error) {
 		page, err := decode[struct {
 			Children []struct{ Name string }
 			Next     string
-		}](c.Do(ctx, Request{Method: "GET", Path: path + "?children=true" + after}))
+		}](c.Do(ctx, Request{Method: "GET", Path: path + "?children=true" + after, Header: filesView()}))
 		if errors.Is(err, ErrNotFound) {
 			return nil, nil
 		} else if err != nil {
@@ -105,8 +105,13 @@ func (c *Client) List(ctx context.Context, directory string) ([]string, error) {
 	}
 }
 
+// filesView asks for the view in which a name that was only locked is missing.
+func filesView() http.Header {
+	return http.Header{"Lockservice-View": {"files"}}
+}
+
 func conditions(options []WriteOption) http.Header {
-	header := http.Header{}
+	header := filesView()
 	for _, option := range options {
 		option(header)
 	}

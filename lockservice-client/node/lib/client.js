@@ -5,7 +5,7 @@ const { pathOf } = require('./cell.js');
 const { changes } = require('./changes.js');
 const { backoffMs, pause } = require('./clock.js');
 const { Candidacy } = require('./election.js');
-const { hasCode } = require('./errors.js');
+const { advised, hasCode } = require('./errors.js');
 const { Sessions } = require('./sessions.js');
 const { Settings } = require('./settings.js');
 const { acquire } = require('./wait.js');
@@ -15,6 +15,9 @@ const { Work, lockOf } = require('./work.js');
 
 /** How often a registration looks for its entry. */
 const CHECK_MS = 10_000;
+
+/** In this view, a name that was only locked is missing. */
+const FILES_VIEW = { 'lockservice-view': 'files' };
 
 /** A proxy that may compress marks the tag as weak. @param {Api.Reply} reply */
 const versionIn = (reply) => String(reply.headers.etag).replace(/^W\//, '');
@@ -27,6 +30,7 @@ function nullIfMissing(error) {
 
 /** @param {Api.WriteOptions} options */
 const conditions = ({ ifVersion, ifMissing, sequencer, key }) => ({
+    ...FILES_VIEW,
     ...(ifVersion !== undefined && { 'if-match': ifVersion }),
     ...(ifMissing && { 'if-none-match': '*' }),
     ...(sequencer !== undefined && { 'lockservice-sequencer': sequencer }),
@@ -146,7 +150,7 @@ class Client {
 
     /** @type {Api.Client['read']} */
     async read(name, { signal } = {}) {
-        const reply = await this.request('GET', pathOf('files', name), { signal });
+        const reply = await this.request('GET', pathOf('files', name), { headers: FILES_VIEW, signal });
         return { content: reply.body, version: versionIn(reply) };
     }
 
@@ -168,7 +172,10 @@ class Client {
     /** @type {Api.Client['delete']} */
     async delete(name, options = {}) {
         const request = { headers: conditions({ ...options, ifMissing: false }), signal: options.signal };
-        return (await this.request('DELETE', pathOf('nodes', name), request).catch(nullIfMissing)) !== null;
+        const reply = await this.request('DELETE', pathOf('nodes', name), request).catch((error) =>
+            nullIfMissing(advised(error, 'not-empty', 'first delete the files and release the locks below it')),
+        );
+        return reply !== null;
     }
 
     /** @type {Api.Client['list']} */
@@ -176,7 +183,7 @@ class Client {
         const path = `${pathOf('nodes', directory)}?children=true`;
         const names = [];
         for (let after = ''; ;) {
-            const page = await this.request('GET', path + after, { signal }).catch(nullIfMissing);
+            const page = await this.request('GET', path + after, { headers: FILES_VIEW, signal }).catch(nullIfMissing);
             if (!page) return [];
             for (const { name } of page.json.children) names.push(name.slice(name.lastIndexOf('/') + 1));
             if (!page.json.next) return names;

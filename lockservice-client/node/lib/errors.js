@@ -30,4 +30,14 @@ const hasCode = (error, ...codes) => error instanceof LockServiceError && codes.
 /** For a write whose session is closed after a failure, which undoes the write. @param {unknown} error */
 const withoutEffect = (error) => (error instanceof OutcomeUnknownError ? unavailable(error.cause) : error);
 
-module.exports = { LockServiceError, OutcomeUnknownError, closed, hasCode, unavailable, withoutEffect };
+/**
+ * Replaces the cell's advice in a refusal with this code. That follows the last semicolon, and is for users of HTTP.
+ * @param {unknown} error @param {string} code @param {string} advice
+ */
+function advised(error, code, advice) {
+    if (!(error instanceof LockServiceError) || error.code !== code) return error;
+    const { problem } = error;
+    return new LockServiceError(code, `${String(problem.detail).replace(/; [^;]*$/, '')}; ${advice}`, { problem });
+}
+
+module.exports = { LockServiceError, OutcomeUnknownError, advised, closed, hasCode, unavailable, withoutEffect };

@@ -15,12 +15,15 @@ from ._cell import Cell, path_of
 from ._changes import changes
 from ._discovery import Discovery
 from ._election import Candidacy
-from ._errors import NotFound
+from ._errors import Error, NotFound, advise
 from ._lock import Lock
 from ._registry import Instance, Registration
 from ._replicas import Replicas, Response
 from ._session import Session, Sessions
 from ._settings import FileName, Identity, addresses, pinned_id
+
+# In this view, a name that was only locked is missing.
+_FILES_VIEW = {"Lockservice-View": "files"}
 
 
 @dataclass(frozen=True)
@@ -84,7 +87,8 @@ class Client:
     ) -> Lock:
         """A lock to use in `with`. That raises LockHeld after `wait` seconds; by default it waits without limit.
 
-        The block ends with LockLost if the lock was lost and the work never noticed.
+        The block ends with LockLost if the lock was lost and the work never noticed. A lock is not reentrant: inside
+        the same thread's or task's own block, a wait without limit raises an Error with the code `deadlock`.
         """
         return Lock(self._sessions, name, _lock_fields(shared, note, lock_delay), wait)
 
@@ -175,7 +179,7 @@ class Client:
 
     def read(self, name: str) -> File:
         """Reads a file, or raises NotFound."""
-        response = self.request("GET", path_of("files", name))
+        response = self.request("GET", path_of("files", name), None, _FILES_VIEW)
         return File(response.body, _version(response))
 
     def write(
@@ -204,6 +208,10 @@ class Client:
             self.request("DELETE", path_of("nodes", name), None, _conditions(if_version, False, sequencer, key))
         except NotFound:
             return False
+        except Error as error:
+            if error.code == "not-empty":
+                advise(error, "first delete the files and release the locks below it")
+            raise
         return True
 
     def list(self, directory: str) -> builtins.list[str]:
@@ -211,7 +219,7 @@ class Client:
         path, after, names = path_of("nodes", directory) + "?children=true", "", []
         while True:
             try:
-                page = self.request("GET", path + after).json()
+                page = self.request("GET", path + after, None, _FILES_VIEW).json()
             except NotFound:
                 return []
             names += [each["name"].rpartition("/")[2] for each in page["children"]]
@@ -262,6 +270,7 @@ def _lock_fields(shared: bool, note: str, lock_delay: float) -> dict[str, Any]:
 
 def _conditions(if_version: str | None, if_missing: bool, sequencer: str | None, key: str | None) -> dict[str, str]:
     headers = {
+        **_FILES_VIEW,
         "If-Match": if_version,
         "If-None-Match": "*" if if_missing else None,
         "Lockservice-Sequencer": sequencer,

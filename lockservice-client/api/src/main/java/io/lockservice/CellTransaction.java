@@ -14,7 +14,7 @@ public interface CellTransaction {
     /** Adds the condition that the file still has this {@linkplain CellFile#version version}. */
     CellTransaction ifVersion(String name, String version);
 
-    /** Adds the condition that no node has this name. */
+    /** Adds the condition that no file or directory has this name. A lock on the name does not count. */
     CellTransaction ifMissing(String name);
 
     /** Adds the condition that this lock is held. A transaction has at most one such lock. */
@@ -23,7 +23,7 @@ public interface CellTransaction {
     /** Reads a file, which must exist. */
     CellTransaction read(String name);
 
-    /** Creates a file or replaces its content. Its directory must exist. */
+    /** Creates a file or replaces its content. Also creates missing directories above it, if the cell runs version 10 or later. */
     CellTransaction write(String name, byte[] content);
 
     /** Same as {@link #write(String, byte[])}, but writes a string, encoded as UTF-8. */

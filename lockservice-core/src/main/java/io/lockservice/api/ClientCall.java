@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param handle the handle through which the node is accessed, or null
  * @param actor names the thread or task that asks for a lock, for deadlock detection; empty if the whole session counts as one task
  * @param trace the trace that the request belongs to, or null
+ * @param filesView whether a node that exists only for locks is missing for this call
  */
 public record ClientCall(
         Request request,
@@ -23,7 +24,8 @@ public record ClientCall(
         @Nullable Sequencer sequencer,
         @Nullable HandleId handle,
         String actor,
-        @Nullable TraceId trace) {
+        @Nullable TraceId trace,
+        boolean filesView) {
     /** The principal of every caller of a cell without security settings. */
     public static final String ANONYMOUS = "anonymous";
 
@@ -38,6 +40,19 @@ public record ClientCall(
      * prefix.
      */
     private static final String OPERATOR_PREFIX = "the operator ";
+
+    /** A call that sees all nodes. */
+    public ClientCall(
+            Request request,
+            String principal,
+            @Nullable String session,
+            @Nullable Idempotency idempotency,
+            @Nullable Sequencer sequencer,
+            @Nullable HandleId handle,
+            String actor,
+            @Nullable TraceId trace) {
+        this(request, principal, session, idempotency, sequencer, handle, actor, trace, false);
+    }
 
     /** A call that belongs to no trace. */
     public ClientCall(
@@ -108,18 +123,26 @@ public record ClientCall(
      */
     public ClientCall withoutOperator() {
         return isOperator(principal)
-                ? new ClientCall(request, nameOf(principal), session, idempotency, sequencer, handle, actor, trace)
+                ? new ClientCall(
+                        request, nameOf(principal), session, idempotency, sequencer, handle, actor, trace, filesView)
                 : this;
     }
 
     /** Returns a copy of this call with another {@link #actor}, the name of the thread or task that asks for a lock. */
     public ClientCall by(String newActor) {
-        return new ClientCall(request, principal, session, idempotency, sequencer, handle, newActor, trace);
+        return new ClientCall(request, principal, session, idempotency, sequencer, handle, newActor, trace, filesView);
+    }
+
+    /** Returns this call with or without the {@link #filesView}. */
+    public ClientCall withFilesView(boolean isWanted) {
+        return isWanted == filesView
+                ? this
+                : new ClientCall(request, principal, session, idempotency, sequencer, handle, actor, trace, isWanted);
     }
 
     /** Returns a copy of this call that belongs to the trace {@code id}, or to no trace if {@code id} is null. */
     public ClientCall in(@Nullable TraceId id) {
-        return new ClientCall(request, principal, session, idempotency, sequencer, handle, actor, id);
+        return new ClientCall(request, principal, session, idempotency, sequencer, handle, actor, id, filesView);
     }
 
     /**
@@ -141,7 +164,7 @@ public record ClientCall(
             return this;
         }
         Idempotency other = new Idempotency(idempotency.key(), idempotency.fingerprint(), key);
-        return new ClientCall(request, principal, session, other, sequencer, handle, actor, trace);
+        return new ClientCall(request, principal, session, other, sequencer, handle, actor, trace, filesView);
     }
 
     /**

@@ -121,6 +121,14 @@ public record Stat(
                 null);
     }
 
+    /**
+     * Whether this is the empty file that the cell creates for a lock: nobody has written it, and it goes when nobody uses it. An ephemeral
+     * file that was created empty looks the same if it outlasts its session.
+     */
+    public boolean onlyLocked() {
+        return kind == NodeKind.FILE && ephemeral && owner == null && contentGeneration == 1 && length == 0;
+    }
+
     /** Returns a copy of this stat under another name. */
     public Stat named(String other) {
         return new Stat(

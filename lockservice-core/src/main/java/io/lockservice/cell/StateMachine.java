@@ -209,9 +209,11 @@ public final class StateMachine {
             return new Reply.Failed(Problem.sessionExpired(call.session()));
         }
         Problem refusal = execution.whyNotRead(call);
-        return refusal == null
-                ? shown(queries.answer((Request.Read) call.request(), call.principal(), elapsed), call.principal())
-                : new Reply.Failed(refusal);
+        if (refusal != null) {
+            return new Reply.Failed(refusal);
+        }
+        Reply reply = queries.answer((Request.Read) call.request(), call.principal(), elapsed);
+        return shown(state.filesView().filtered(reply, call), call.principal());
     }
 
     /**

@@ -185,7 +185,9 @@ public final class MessageCodec {
         int plain = namesActor ? FORWARD_BY_ACTOR : FORWARD;
         CommandCodec.write(
                 out.tag(trace == null ? plain : FORWARD_IN_TRACE).number(forward.sequence()), forward.requestId());
-        RequestCodec.write(out.number(forward.waitLeftMs()), call);
+        RequestCodec.write(
+                out.number(forward.waitLeftMs()),
+                call.withFilesView(call.filesView() && Feature.FILES_VIEW.isKnownTo(version)));
         if (namesActor) {
             out.text(call.actor());
         }

@@ -111,6 +111,9 @@ public enum RequestKind {
         OPERATORS
     }
 
+    /** This tag stands before the request of a call in the files view, so no kind may have it. */
+    public static final int FILES_VIEW_TAG = 71;
+
     /** Only looked up, never iterated. */
     private static final Map<Class<?>, RequestKind> BY_TYPE = new HashMap<>();
 
@@ -118,7 +121,9 @@ public enum RequestKind {
 
     static {
         for (RequestKind kind : values()) {
-            Check.that(BY_TAG[kind.tag] == null, "each kind of request has a tag of its own");
+            Check.that(
+                    BY_TAG[kind.tag] == null && kind.tag != FILES_VIEW_TAG,
+                    "each kind of request has a tag of its own");
             BY_TAG[kind.tag] = kind;
             BY_TYPE.putIfAbsent(kind.type, kind);
         }

@@ -135,7 +135,10 @@ public enum Feature {
     PEER_REPORTS(9),
 
     /** A follower asks the leader for its position, and then answers reads from its own state. */
-    FOLLOWER_READS(10);
+    FOLLOWER_READS(10),
+
+    /** A call can ask for the files view, in which a node that exists only for locks is missing. */
+    FILES_VIEW(10, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

@@ -38,6 +38,7 @@ public final class RandomCommands {
     private final boolean hasHeapLimit;
     private final boolean hasHistory;
     private final boolean hasTimerNotes;
+    private final boolean hasFilesView;
     private long incarnation = 1;
     private long lastCallId;
 
@@ -53,6 +54,7 @@ public final class RandomCommands {
         // The seed itself decides, so that the seeds which tests name keep their logs.
         hasHistory = seed % 2 != 0 && seed % 3 != 0;
         hasTimerNotes = seed % 5 == 4;
+        hasFilesView = seed > 10 && seed % 6 == 5;
         calls = new RandomCalls(random, machine, hasHistory);
         chunkEvery = 2 + random.nextInt(8);
         expireEvery = 1 + random.nextInt(6);
@@ -185,6 +187,7 @@ public final class RandomCommands {
         ClientCall logged = (Feature.OWNERS.isIn(rules) ? call : call.withoutOperator())
                 .by(Feature.ACTORS.isIn(rules) ? call.actor() : "")
                 .forgetting(Feature.FORGET_KEY.isIn(rules) ? call.keyToForget() : null)
+                .withFilesView(hasFilesView && machine.level().has(Feature.FILES_VIEW) && !oneIn(3))
                 .in(null);
         incarnation += oneIn(300) ? 1 : 0;
         lastCallId++;

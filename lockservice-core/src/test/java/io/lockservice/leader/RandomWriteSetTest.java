@@ -91,7 +91,11 @@ final class RandomWriteSetTest {
         List<WriteSet> all = new ArrayList<>();
         if (command instanceof Command.Client client) {
             all.add(WriteSet.by(
-                    Footprint.of(client.call().request()), client.call().session(), state, copies));
+                    Footprint.of(client.call().request()),
+                    client.call().session(),
+                    client.call().filesView(),
+                    state,
+                    copies));
         } else if (command instanceof Command.ExpireSessions expire) {
             expire.sessions().forEach(session -> all.add(WriteSet.byEndOf(session, state, copies)));
         } else if (command instanceof Command.Withdraw withdraw) {

@@ -24,6 +24,7 @@ import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.invariant.ChosenLog;
+import io.lockservice.sim.invariant.Violation;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -160,6 +161,12 @@ final class Drawn implements Observer, ChosenLog.Reader {
 
     private void met(ClientCall call, Applied applied, StateMachine state) {
         Request request = call.request();
+        Violation.unless(
+                !call.filesView() || state.level().has(Feature.FILES_VIEW),
+                Drawn.class,
+                "a member may go back to a version that cannot read %s",
+                call);
+        use(Feature.FILES_VIEW, call.filesView() && applied.reply() instanceof Reply.Written);
         use(Feature.RAISED_COUNTS, request instanceof Request.RaiseCounts);
         use(
                 Feature.HISTORY_NOTES,

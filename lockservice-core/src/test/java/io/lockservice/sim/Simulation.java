@@ -181,10 +181,12 @@ public final class Simulation {
         boolean mayAddMore = Math.abs(seed) > FIRST_RANDOM && !plan.isForgetful();
         boolean isRandom = mayAddMore && forPlan.nextBoolean();
         boolean keepsCopies = isRandom && forPlan.nextInt(3) > 0;
-        // The seed itself decides about the history and long names, so that the other seeds keep their runs.
+        // The seed itself decides about the history, long names and the files view, so that the other seeds keep their
+        // runs.
         boolean hasHistory = mayAddMore && Math.abs(seed) % 3 == 2;
         if (isRandom) {
-            clients.addRandom(plan.crowd(), keepsCopies, Math.abs(seed) % 4 == 1, hasHistory, forPlan);
+            boolean hasFilesView = followersRead && Math.abs(seed) % 7 % 2 == 1;
+            clients.addRandom(plan.crowd(), keepsCopies, Math.abs(seed) % 4 == 1, hasHistory, hasFilesView, forPlan);
         } else if (mayAddMore && hasChunks && forPlan.nextBoolean()) {
             clients.addLoad(forPlan);
         }

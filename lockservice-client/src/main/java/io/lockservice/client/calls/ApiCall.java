@@ -77,6 +77,11 @@ public record ApiCall<T>(Operation operation, Function<Response, T> reader) {
         return sequencer == null ? this : with(plain -> plain.fencedBy(sequencer));
     }
 
+    /** A name that was only locked is missing, and a write creates its directories. A cell before version 10 ignores this. */
+    public ApiCall<T> inFilesView() {
+        return header("Lockservice-View", "files");
+    }
+
     /** Only if the file does not exist. */
     public ApiCall<T> ifAbsent() {
         return header("If-None-Match", "*");

@@ -61,7 +61,7 @@ final class ClientTransaction implements CellTransaction {
 
     @Override
     public CellTransaction read(String name) {
-        return add(name, Step.read(name), file -> new CellFile(file.content().bytes(), Version.textOf(file.stat())));
+        return add(name, Step.read(name), Files::fileOf);
     }
 
     @Override
@@ -99,8 +99,10 @@ final class ClientTransaction implements CellTransaction {
         String fence = sequencer;
         Map<String, Function<TransactionResult, CellFile>> wanted = new LinkedHashMap<>(files);
         return () -> {
-            Pending<TransactionResult> sent = calls.client.call(
-                    (earlier == null ? all : all.settling(earlier)).call().fencedBy(fence));
+            Pending<TransactionResult> sent = calls.client.call((earlier == null ? all : all.settling(earlier))
+                    .call()
+                    .inFilesView()
+                    .fencedBy(fence));
             sent.future().onComplete(outcome -> remember(outcome.cause()));
             return sent.map(result -> filesIn(result, wanted));
         };

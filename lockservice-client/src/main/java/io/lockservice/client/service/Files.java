@@ -2,6 +2,7 @@ package io.lockservice.client.service;
 
 import io.lockservice.CellFile;
 import io.lockservice.Listener;
+import io.lockservice.LockService;
 import io.lockservice.Subscription;
 import io.lockservice.WriteOption;
 import io.lockservice.api.NodeKind;
@@ -15,11 +16,13 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.node.Contents;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.watch.NodeChange;
 import io.lockservice.client.watch.TreeCache;
+import io.lockservice.client.watch.TreeUpdate;
 import io.lockservice.spi.Options;
 import io.vertx.core.Future;
 import java.util.Collections;
@@ -32,8 +35,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The calls for files, and for any other request. Confined to the loop. */
 record Files(Calls calls, SessionKeeper sessions) {
+    private static final System.Logger LOG = PlainLog.of(LockService.class);
+
     Pending<Optional<CellFile>> read(String name) {
         ApiCall<Optional<CellFile>> read = NodeApi.readFile(checked(name))
+                .inFilesView()
                 .raw()
                 .map(reply -> Optional.of(new CellFile(
                         reply.value().getBytes(),
@@ -45,7 +51,9 @@ record Files(Calls calls, SessionKeeper sessions) {
     Pending<String> write(String name, byte[] content, List<WriteOption> options) {
         boolean isEphemeral = options.contains(WriteOption.ephemeral());
         ApiCall<String> write = with(
-                NodeApi.writeFile(checked(name), content, true, isEphemeral).map(Version::textOf),
+                NodeApi.writeFile(checked(name), content, true, isEphemeral)
+                        .inFilesView()
+                        .map(Version::textOf),
                 options.stream()
                         .filter(each -> !(each instanceof Options.Ephemeral))
                         .toList());
@@ -68,7 +76,7 @@ record Files(Calls calls, SessionKeeper sessions) {
     Pending<List<String>> list(String directory) {
         Checked.nodeOrRoot("a file", directory);
         Pending<List<Stat>> children =
-                Pages.all(client()::call, NodeApi.listChildren(directory), NodeApi.Children::children);
+                Pages.all(client()::call, NodeApi.listChildren(directory).inFilesView(), NodeApi.Children::children);
         return orIfMissing(
                 children.map(all -> all.stream()
                         .map(each -> each.name().substring(each.name().lastIndexOf('/') + 1))
@@ -80,9 +88,13 @@ record Files(Calls calls, SessionKeeper sessions) {
         if (options.contains(WriteOption.ifMissing())) {
             throw new IllegalArgumentException("a deletion cannot have the option ifMissing");
         }
+        ApiCall<Boolean> deletion =
+                NodeApi.deleteNode(checked(name), false).inFilesView().map(done -> true);
         return orIfMissing(
-                client().call(with(NodeApi.deleteNode(checked(name), false), options)
-                        .map(done -> true)),
+                Failures.advising(
+                        client().call(with(deletion, options)),
+                        ProblemCode.NOT_EMPTY,
+                        "first delete the files and release the locks below it"),
                 false);
     }
 
@@ -95,8 +107,28 @@ record Files(Calls calls, SessionKeeper sessions) {
         Changes<Optional<CellFile>> changes = new Changes<>(calls, "the watch of " + name, listener, copy::shutdown);
         copy.addListener(
                 update -> changes.offer(copy.get(name).filter(Files::isFile).map(Files::fileOf)));
+        AtomicBoolean hasWarned = new AtomicBoolean();
+        copy.addListener(update -> {
+            if (showsDirectory(copy, name, update) && !hasWarned.getAndSet(true)) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        name
+                                + " has become a directory, which watch reports as a missing file; use watchDirectory for the files below it");
+            }
+        });
         // The read refuses a directory, whose whole tree the copy would load.
         return changes.begin(read(name).future().compose(found -> copy.start()));
+    }
+
+    /** A directory of locks does not count. Its nodes are all ephemeral, and have no owner. */
+    private static boolean showsDirectory(TreeCache copy, String name, TreeUpdate update) {
+        return copy.get(name)
+                        .filter(top -> top.stat().kind() == NodeKind.DIRECTORY)
+                        .isPresent()
+                && update.changes().stream()
+                        .map(NodeChange::after)
+                        .anyMatch(node -> node != null
+                                && (!node.stat().ephemeral() || node.stat().owner() != null));
     }
 
     Pending<Subscription> watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener) {
@@ -116,11 +148,18 @@ record Files(Calls calls, SessionKeeper sessions) {
             changes.offer(Collections.unmodifiableSortedMap(new TreeMap<>(files)));
         });
         // The listing refuses a file.
-        return changes.begin(list(directory).future().compose(found -> copy.start()));
+        Pending<Boolean> exists = Failures.advising(
+                client().call(NodeApi.listChildren(directory)
+                        .limit(1)
+                        .inFilesView()
+                        .map(page -> true)),
+                ProblemCode.NOT_A_DIRECTORY,
+                "use watch for a file");
+        return changes.begin(orIfMissing(exists, false).future().compose(found -> copy.start()));
     }
 
     private static boolean isFile(Contents node) {
-        return node.stat().kind() == NodeKind.FILE;
+        return node.stat().kind() == NodeKind.FILE && !node.stat().onlyLocked();
     }
 
     static CellFile fileOf(Contents file) {

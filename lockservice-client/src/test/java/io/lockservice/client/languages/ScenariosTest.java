@@ -198,6 +198,39 @@ class ScenariosTest {
     }
 
     @Test
+    void aLockInventsNoFileAndErrorsNameOnlyWhatTheClientHas() throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                String jobs = name(driver, "jobs");
+                for (String leaf : List.of("/count", "/import", "/deep/lock")) {
+                    driver.ask("lock", jobs + leaf);
+                    assertEquals("error no-such-node", driver.ask("read", jobs + leaf));
+                    assertEquals("false", driver.ask("delete", jobs + leaf));
+                }
+                driver.send("watch", jobs + "/count");
+                driver.awaitLine("seen -");
+                String version = driver.ask("write", jobs + "/count", "1", "-");
+                assertEquals("1 " + version, driver.ask("read", jobs + "/count"));
+                driver.awaitLine("seen 1");
+                assertEquals("[count]", driver.ask("list", jobs));
+                driver.ask("write", jobs + "/import/state", "1");
+                assertEquals("[state]", driver.ask("list", jobs + "/import"));
+                assertEquals("error not-empty", driver.ask("delete", jobs));
+                assertEquals(
+                        1, driver.program.all("(release the locks below it)").size());
+            });
+            drivers.each(driver -> {
+                Driver holder = drivers.all().get(driver == drivers.all().get(0) ? 1 : 0);
+                assertEquals("error lock-held", driver.ask("lock", name(holder, "jobs") + "/import", "0"));
+                // Only Node has an option of that name.
+                assertEquals(
+                        driver.language == Language.NODE ? List.of("waitMs") : List.of(),
+                        driver.program.all("(waitMs|keepPlace|recursive=)"));
+            });
+        }
+    }
+
+    @Test
     void oneLockPassesThroughAllLanguagesInTheOrderOfItsQueue() throws Exception {
         try (Drivers drivers = drivers(LONG)) {
             Driver holder = drivers.all().get(0);

@@ -166,7 +166,7 @@ class ElectionsTest extends ServiceFixture {
         try (ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("threads"))) {
             Background<Boolean> thread = closing(() -> locks.lock(name).hold().close());
             awaitWaiters(2);
-            other.delete(name);
+            other.request("DELETE", "/v1/nodes" + name, "");
             assertTrue(thread.result.get());
         }
         candidacy.get();

@@ -35,6 +35,9 @@ public final class RequestCodec {
         Fields.optional(out, call.idempotency(), (w, key) -> w.text(key.key()).fixed64(key.fingerprint()));
         Fields.optional(out, call.sequencer(), Values::writeSequencer);
         Fields.optional(out, call.handle(), HandleFields::id);
+        if (call.filesView()) {
+            out.tag(RequestKind.FILES_VIEW_TAG);
+        }
         writeRequest(out, call.request());
     }
 
@@ -46,7 +49,10 @@ public final class RequestCodec {
                 Fields.optional(in, r -> new ClientCall.Idempotency(r.text(), r.fixed64()));
         var sequencer = Fields.optional(in, Values::readSequencer);
         var handle = Fields.optional(in, HandleFields::id);
-        return new ClientCall(readRequest(in), principal, session, idempotency, sequencer, handle);
+        int tag = in.tag();
+        boolean filesView = tag == RequestKind.FILES_VIEW_TAG;
+        Request request = readRequest(in, kindOf(filesView ? in.tag() : tag));
+        return new ClientCall(request, principal, session, idempotency, sequencer, handle, "", null, filesView);
     }
 
     private static void writeRequest(WireWriter out, Request request) {
@@ -216,8 +222,7 @@ public final class RequestCodec {
         }
     }
 
-    private static RequestKind readKind(WireReader in) {
-        int tag = in.tag();
+    private static RequestKind kindOf(int tag) {
         RequestKind kind = RequestKind.withTag(tag);
         if (kind == null) {
             throw Fields.unknown("request", tag);
@@ -230,7 +235,7 @@ public final class RequestCodec {
      * stack.
      */
     private static Request readOperation(WireReader in) {
-        RequestKind kind = readKind(in);
+        RequestKind kind = kindOf(in.tag());
         if (kind == RequestKind.TRANSACTION) {
             throw new WireException("a transaction within a transaction");
         }
@@ -242,15 +247,11 @@ public final class RequestCodec {
      * {@code Cached} cannot be nested in another.
      */
     private static Request.Read readCacheable(WireReader in) {
-        RequestKind kind = readKind(in);
+        RequestKind kind = kindOf(in.tag());
         if (kind != RequestKind.READ_FILE && kind != RequestKind.GET_STAT && kind != RequestKind.LIST_CHILDREN) {
             throw new WireException("a request that cannot be cached");
         }
         return (Request.Read) readRequest(in, kind);
-    }
-
-    private static Request readRequest(WireReader in) {
-        return readRequest(in, readKind(in));
     }
 
     private static Request readRequest(WireReader in, RequestKind kind) {

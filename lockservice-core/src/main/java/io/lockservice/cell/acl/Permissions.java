@@ -107,7 +107,13 @@ public final class Permissions {
 
     private @Nullable Problem ownershipDenied(Operation operation, Name name, ClientCall call, boolean isRetired) {
         if (operation.does(Action.DELETE)) {
-            return ownership.deletionDenied(name, call, isRetired);
+            boolean deletesNothing =
+                    operation.range() == null && state.filesView().hides(name, call);
+            return deletesNothing ? null : ownership.deletionDenied(name, call, isRetired);
+        } else if (operation.request() instanceof Request.WriteFile write
+                && write.ephemeral()
+                && state.filesView().hides(name, call)) {
+            return ownership.owningDenied(name, call);
         }
         boolean changes = operation.does(Action.WRITE) || operation.does(Action.LOCK) || operation.does(Action.SET_ACL);
         return changes && !operation.checksOwnerItself() ? ownership.changeDenied(name, call) : null;

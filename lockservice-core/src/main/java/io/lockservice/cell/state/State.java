@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class State {
     private final PendingDeliveries pendingDeliveries = new PendingDeliveries();
     private final History history;
     private final PendingWork pendingWork = new PendingWork(this);
+    private final FilesView filesView = new FilesView(this);
     private long revision;
     private long epoch;
     private long lastToken;
@@ -107,6 +109,10 @@ public final class State {
 
     public PendingWork pendingWork() {
         return pendingWork;
+    }
+
+    public FilesView filesView() {
+        return filesView;
     }
 
     public boolean hasStrictAcls() {
@@ -642,20 +648,26 @@ public final class State {
      */
     @Nullable
     public Problem whyNoParents(Name name, boolean make) {
+        return whyNoParents(name, make, Node::takesChildren);
+    }
+
+    /** The same for a caller with its own rule for which nodes can get children. */
+    @Nullable
+    public Problem whyNoParents(Name name, boolean make, Predicate<Node> takesChildren) {
         Name above = name.parent();
         if (above == null) {
             return new Problem(
                     ProblemCode.WRONG_CELL, "'" + name + "' is the root of another cell; ask a replica of that cell");
         }
         Node parent = namespace.find(above);
-        if (parent != null && !parent.takesChildren()) {
+        if (parent != null && !takesChildren.test(parent)) {
             return new Problem(
                     ProblemCode.NOT_A_DIRECTORY,
                     "'" + above + "' is a file and cannot have children; use another name");
         }
         if (parent == null) {
             // All the parents of one long name could take more heap than a replica has.
-            return make && !above.isLong() ? whyNoParents(above, true) : Problem.noSuchNode(above);
+            return make && !above.isLong() ? whyNoParents(above, true, takesChildren) : Problem.noSuchNode(above);
         }
         return null;
     }

@@ -164,6 +164,28 @@ public record Node(
         return draft.toNode();
     }
 
+    /** Whether the cell has created this node for a lock on it or below it, and nobody has written it. */
+    public boolean isForLocks() {
+        return stay == Stay.FOR_LOCKS || (ephemeral() && stat().onlyLocked());
+    }
+
+    /** The permanent directory that takes the place of this node, which {@link #isForLocks}. The lock and its sequencers stay valid. */
+    public Node asDirectory(long revision) {
+        Draft draft = new Draft(permanent());
+        draft.kind = NodeKind.DIRECTORY;
+        draft.checksum = 0;
+        draft.contentGeneration = 0;
+        draft.modifiedRevision = isDirectory() ? modifiedRevision : revision;
+        return draft.toNode();
+    }
+
+    /** The same ephemeral node, to be removed with {@code session}. */
+    public Node ownedBy(String session) {
+        Draft draft = new Draft(this);
+        draft.owner = session;
+        return draft.toNode();
+    }
+
     /** The same node, to be removed only when a client deletes it. */
     public Node permanent() {
         return withoutOwner(Stay.PERMANENT);

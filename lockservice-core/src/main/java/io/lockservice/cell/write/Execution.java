@@ -263,15 +263,20 @@ public final class Execution {
 
     private Reply write(Request asked, ClientCall call, Change change) {
         Request request = state.numbered(asked);
-        Problem denied = permissions.denied(request, call);
+        Problem denied = deniedOrHidden(request, call);
         return denied == null ? perform(request, call, change) : new Reply.Failed(denied);
+    }
+
+    private @Nullable Problem deniedOrHidden(Request request, ClientCall call) {
+        Problem denied = permissions.denied(request, call);
+        return denied == null ? state.filesView().refusal(request, call) : denied;
     }
 
     /** Why a read is refused; null if it is allowed. Its session must be alive. */
     @Nullable
     public Problem whyNotRead(ClientCall call) {
         Problem refusal = refusal(call);
-        return refusal == null ? permissions.denied(call.request(), call) : refusal;
+        return refusal == null ? deniedOrHidden(call.request(), call) : refusal;
     }
 
     /** See {@code StateMachine.refusalOfCaller}. */
@@ -357,7 +362,12 @@ public final class Execution {
 
     private Reply writeFile(Request.WriteFile file, ClientCall call, Change change) {
         Problem tooLarge = file == call.request() ? null : sizes.refusal(file.content(), change);
-        return tooLarge == null ? nodes.writeFile(file, call.session(), change) : new Reply.Failed(tooLarge);
+        if (tooLarge != null) {
+            return new Reply.Failed(tooLarge);
+        }
+        return state.filesView().appliesTo(call) && state.filesView().find(file.name(), call) == null
+                ? nodes.createInFilesView(file, call.session(), change)
+                : nodes.writeFile(file, call.session(), change);
     }
 
     private static String sessionOf(ClientCall call) {

@@ -67,6 +67,59 @@ public final class NodeWrites {
     }
 
     /**
+     * Writes a file that is missing in the {@link io.lockservice.cell.state.FilesView}. The nodes of locks at and above its name change in
+     * place, so that their holders and waiters notice nothing.
+     */
+    Reply createInFilesView(Request.WriteFile request, @Nullable String session, Change change) {
+        Name name = request.name();
+        Node locked = state.namespace().find(name);
+        Problem obstacle = null;
+        if (locked == null) {
+            obstacle =
+                    state.whyNoParents(name, request.parents(), above -> above.takesChildren() || above.isForLocks());
+        } else if (request.ephemeral() && locked.childCount() > 0) {
+            obstacle = new Problem(
+                    ProblemCode.NOT_A_FILE,
+                    "'" + name + "' has locks below it, so it cannot be an ephemeral file; use another name");
+        }
+        if (obstacle == null) {
+            obstacle = mismatch(request.condition(), name, null);
+        }
+        if (obstacle != null) {
+            return failed(obstacle);
+        }
+        keepAsDirectories(name.parent(), change);
+        String owner = request.ephemeral() ? session : null;
+        if (locked == null) {
+            return made(name, instance -> Node.file(name, owner, request.content(), instance), change);
+        }
+        if (owner != null) {
+            state.sessions().of(owner).ephemerals().add(name);
+        }
+        Node file = owner == null
+                ? locked.asLockFile().permanent()
+                : locked.asLockFile().ownedBy(owner);
+        return new Reply.Written(rewritten(file, request.content(), change).stat(), true);
+    }
+
+    /** Turns the nodes of locks into permanent directories, from {@code lowest} up to the first other node. */
+    private void keepAsDirectories(@Nullable Name lowest, Change change) {
+        for (Name at = lowest; at != null; at = at.parent()) {
+            Node node = state.namespace().find(at);
+            if (node == null) {
+                continue;
+            } else if (!node.isForLocks()) {
+                return;
+            }
+            state.namespace().put(node.asDirectory(change.revision()));
+            if (!node.isDirectory()) {
+                // Watchers outside the view know it as a file.
+                change.event(Event.Type.CONTENT_CHANGED, at, null, 0);
+            }
+        }
+    }
+
+    /**
      * A program that restarts with the same client name does not have to wait until its old session expires: its new entry
      * replaces the old one, as a new node.
      */
@@ -109,7 +162,7 @@ public final class NodeWrites {
                 && (!Feature.OWNERS.isIn(change.rules()) || SessionOwner.isSame(owner, session));
     }
 
-    private Reply rewritten(Node node, Content content, Change change) {
+    private Reply.Written rewritten(Node node, Content content, Change change) {
         Node written =
                 node.withContent(content, change.revision(), node.stamp().written(change.timeMs(), change.author()));
         state.namespace().put(written);

@@ -1,7 +1,6 @@
 package io.lockservice.cell.write;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -33,7 +32,7 @@ final class Transactions {
     }
 
     Reply transact(Request.Transaction transaction, ClientCall call, Change change) {
-        boolean holds = transaction.guards().stream().allMatch(guard -> holds(guard, call.session()));
+        boolean holds = transaction.guards().stream().allMatch(guard -> holds(guard, call));
         Request.Guard.Turn turn = transaction.turn();
         if (holds && turn != null) {
             change.turn(turn.next());
@@ -72,11 +71,11 @@ final class Transactions {
         return Problem.inOperation(index, problem);
     }
 
-    private boolean holds(Request.Guard guard, @Nullable String session) {
+    private boolean holds(Request.Guard guard, ClientCall call) {
         if (guard instanceof Request.Guard.Exists exists) {
-            return (find(exists.name()) != null) == exists.exists();
+            return (state.filesView().find(exists.name(), call) != null) == exists.exists();
         } else if (guard instanceof Request.Guard.Version version) {
-            Node node = find(version.name());
+            Node node = state.filesView().find(version.name(), call);
             return node != null
                     && (version.instance() == null || version.instance() == node.instance())
                     && (version.contentGeneration() == null || version.contentGeneration() == node.contentGeneration());
@@ -87,13 +86,9 @@ final class Transactions {
         } else if (guard instanceof Request.Guard.Epoch epoch) {
             return epoch.epoch() == state.epoch();
         } else if (guard instanceof Request.Guard.Turn turn) {
-            Session now = session == null ? null : state.sessions().find(session);
+            Session now = call.session() == null ? null : state.sessions().find(call.session());
             return now != null && (turn.from() == null || (turn.from() <= now.turn() && now.turn() < turn.next()));
         }
         throw new InvariantViolation(Check.noCaseFor(guard));
-    }
-
-    private @Nullable Node find(Name name) {
-        return state.namespace().find(name);
     }
 }

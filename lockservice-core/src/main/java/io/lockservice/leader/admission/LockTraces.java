@@ -23,7 +23,9 @@ final class LockTraces {
                         call.idempotency(),
                         call.sequencer(),
                         call.handle(),
-                        call.actor());
+                        call.actor(),
+                        null,
+                        call.filesView());
     }
 
     private static Request noted(Request request, TraceId trace) {

@@ -160,6 +160,7 @@ public final class WriteAdmission {
         int needed = rules.of(write);
         ClientCall call =
                 Feature.OWNERS.isIn(needed) ? write.call() : write.call().withoutOperator();
+        call = call.withFilesView(call.filesView() && host.has(Feature.FILES_VIEW));
         if (call.trace() != null && host.has(Feature.TRACES)) {
             call = LockTraces.noted(call);
         }

@@ -188,8 +188,9 @@ public final class CacheGate implements Duty {
     @Nullable
     public Problem write(PendingCall write, Runnable propose) {
         ClientCall call = write.call();
-        WriteSet writeSet =
-                state.isAnyCaching() ? WriteSet.by(write.footprint(), call.session(), state, entries) : null;
+        WriteSet writeSet = state.isAnyCaching()
+                ? WriteSet.by(write.footprint(), call.session(), call.filesView(), state, entries)
+                : null;
         if (writeSet == null || writeSet.isNothing()) {
             propose.run();
             return null;

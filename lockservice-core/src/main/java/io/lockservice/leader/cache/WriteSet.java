@@ -28,6 +28,7 @@ public final class WriteSet {
     private final Set<Part> parts = new LinkedHashSet<>();
     private final List<Search> searches = new ArrayList<>();
     private final Set<Name> roots = new LinkedHashSet<>();
+    private boolean filesView;
     private boolean endsSessions;
 
     private boolean choosesNames;
@@ -61,7 +62,14 @@ public final class WriteSet {
 
     /** What a client's write touches. {@code session} is the session of the call, or null if it has none. */
     public static WriteSet by(Footprint write, @Nullable String session, StateMachine state, CacheEntries entries) {
+        return by(write, session, false, state, entries);
+    }
+
+    /** The same for a call that may be in the files view. */
+    public static WriteSet by(
+            Footprint write, @Nullable String session, boolean filesView, StateMachine state, CacheEntries entries) {
         WriteSet writeSet = new WriteSet(state, entries);
+        writeSet.filesView = filesView;
         write.operations().forEach(operation -> writeSet.add(operation, session));
         return writeSet;
     }
@@ -107,7 +115,10 @@ public final class WriteSet {
             Stat stat = state.stat(operation.node());
             return stat != null && !stat.ephemeral();
         }
-        return state.failsCondition(operation);
+        // The view may hide an ephemeral node without an owner from the condition.
+        Stat found = filesView ? state.stat(operation.node()) : null;
+        boolean mayBeHidden = found != null && found.ephemeral() && found.owner() == null;
+        return !mayBeHidden && state.failsCondition(operation);
     }
 
     private void addBeyondNode(Action action, Operation operation) {

@@ -150,8 +150,13 @@ public final class Clients {
 
     /** Adds clients that send any request. The first one keeps copies if {@code caches}. */
     public void addRandom(
-            Crowd crowd, boolean caches, boolean hasLongNames, boolean hasHistory, SplittableRandom random) {
-        RandomRequests requests = new RandomRequests(random.split(), hasLongNames, hasHistory);
+            Crowd crowd,
+            boolean caches,
+            boolean hasLongNames,
+            boolean hasHistory,
+            boolean hasFilesView,
+            SplittableRandom random) {
+        RandomRequests requests = new RandomRequests(random.split(), hasLongNames, hasHistory, hasFilesView);
         for (int id = 1; id <= 4; id++) {
             String client = "x" + id;
             randoms.add(new RandomClient(

@@ -235,7 +235,8 @@ final class RandomClient {
                     writes && oneIn(12) ? requests.sequencer() : null,
                     handle,
                     oneIn(3) ? "thread" + random.nextInt(2) : "",
-                    oneIn(3) ? new TraceId(1, number) : null);
+                    oneIn(3) ? new TraceId(1, number) : null,
+                    requests.filesView());
             if (writes) {
                 cache.dropAll();
             }

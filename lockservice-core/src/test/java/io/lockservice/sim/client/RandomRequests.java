@@ -50,6 +50,7 @@ final class RandomRequests {
     private final SplittableRandom random;
     private final boolean hasLongNames;
     private final boolean hasHistory;
+    private final boolean hasFilesView;
     private final List<Name> names = new ArrayList<>(List.of(ACLS.child("x")));
     private final List<Name> rules = new ArrayList<>(List.of(ACLS));
     private final List<Stat> stats = new ArrayList<>();
@@ -71,7 +72,8 @@ final class RandomRequests {
      * With {@code hasLongNames}, the trees are among the znodes, and some of their names are long or deep.
      * With {@code hasHistory}, some requests are about the history.
      */
-    RandomRequests(SplittableRandom random, boolean hasLongNames, boolean hasHistory) {
+    RandomRequests(SplittableRandom random, boolean hasLongNames, boolean hasHistory, boolean hasFilesView) {
+        this.hasFilesView = hasFilesView;
         this.hasHistory = hasHistory;
         this.random = random;
         this.hasLongNames = hasLongNames;
@@ -317,6 +319,11 @@ final class RandomRequests {
             case 11 -> new Request.GetCell();
             default -> cacheable(name);
         };
+    }
+
+    /** Whether the next call is in the files view. */
+    boolean filesView() {
+        return hasFilesView && !oneIn(3);
     }
 
     /** The sequencer of a recent grant, which may have ended. */

@@ -406,7 +406,8 @@ public final class Exchange {
                 from.sequencer(),
                 session().handleFor(what),
                 from.actor() == null ? "" : from.actor(),
-                trace());
+                trace(),
+                isInFilesView());
         if (!caller().hasValidCredentials()) {
             // The body may have taken long.
             throw new ProblemException(InFlightRequest.CREDENTIALS_ENDED);
@@ -586,6 +587,7 @@ public final class Exchange {
     /** Checks the headers that are common to all requests. Called before the resource handles the request. */
     void checkHeaders() {
         headers();
+        isInFilesView();
     }
 
     /** Refuses a request that a web page of another origin sent. Writes are always checked. */
@@ -596,6 +598,11 @@ public final class Exchange {
     /** A header that may occur once, or null if it is missing. */
     public @Nullable String header(String name) {
         return RequestHeaders.single(transport.headers(), name);
+    }
+
+    /** Whether the caller deals only in files: the nodes of locks are missing for it, and its writes create their directories. */
+    public boolean isInFilesView() {
+        return RequestHeaders.asksForFilesView(transport.headers());
     }
 
     /** The name that the client gives for its machine, or null. */
@@ -708,7 +715,8 @@ public final class Exchange {
     }
 
     private Problem withStaleRead(Problem problem) {
-        return problem.code() == ProblemCode.NO_LEADER && query != null && query.offersStale()
+        // The clients that use the files view offer no stale reads.
+        return problem.code() == ProblemCode.NO_LEADER && query != null && query.offersStale() && !isInFilesView()
                 ? new Problem(
                         problem.code(),
                         problem.detail() + ". With consistency=stale, a replica answers without a leader",

@@ -39,6 +39,7 @@ public record RequestHeaders(
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final String FORGET_KEY = "Lockservice-Forget-Key";
     private static final String REASON = "Lockservice-Reason";
+    private static final String VIEW = "Lockservice-View";
     private static final int MAX_REASON_CHARS = 256;
     private static final long DEFAULT_TIMEOUT_MS = 5_000;
     private static final long MAX_TIMEOUT_MS = 60_000;
@@ -75,6 +76,16 @@ public record RequestHeaders(
                             + IDEMPOTENCY_KEY));
         }
         return earlier;
+    }
+
+    /** The view is a header because earlier versions ignore that, while they refuse an unknown parameter. */
+    public static boolean asksForFilesView(MultiMap headers) {
+        String view = single(headers, VIEW);
+        if (view != null && !view.equals("files")) {
+            throw new ProblemException(Problem.badField(
+                    "header:" + VIEW, "header " + VIEW + " must be files; leave it out to see all nodes"));
+        }
+        return view != null;
     }
 
     private static boolean isRead(HttpMethod method) {

@@ -439,6 +439,7 @@ paths:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/View'
       requestBody:
         content:
           application/octet-stream:
@@ -481,6 +482,7 @@ paths:
           in: header
           description: 'entity tags: read only if the file has none of them'
           schema: {type: string}
+        - $ref: '#/components/parameters/View'
       responses:
         '200':
           description: The content.
@@ -580,6 +582,7 @@ paths:
         - $ref: '#/components/parameters/Cache'
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
+        - $ref: '#/components/parameters/View'
       responses:
         '200':
           description: The node, or with `children` or `descendants` a list.
@@ -614,6 +617,7 @@ paths:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/View'
       responses:
         '204': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
@@ -1135,6 +1139,7 @@ paths:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/View'
       requestBody:
         required: true
         content:
@@ -2129,6 +2134,14 @@ components:
         with a new `Idempotency-Key`, the key of an earlier write that will never be sent again. The cell may forget its result. Name only
         a key of the same session, and only if no duplicate can still arrive, so not after a retry or behind a proxy that repeats requests
       schema: {type: string, minLength: 1, maxLength: 64}
+    View:
+      name: Lockservice-View
+      in: header
+      description: >-
+        with `files`, a node that exists only for locks is missing for reads, lists, writes, deletions and their conditions, and for
+        guards. A page can then be short or empty. Every write creates missing directories. Nothing is hidden from a handle or with
+        `cache`, or before the upgrade to version 10 is finished
+      schema: {type: string, enum: [files]}
     Timeout:
       name: Lockservice-Timeout-Ms
       in: header
@@ -2465,6 +2478,7 @@ components:
         name: {type: string, maxLength: 16384, description: the node}
         content: {type: string, description: 'for `write`, `create` and `update`: text'}
         contentBase64: {type: string, contentEncoding: base64, description: the same for bytes}
+        parents: {type: boolean, description: 'for `write`: creates missing directories'}
         ephemeral: {type: boolean, description: 'for `write`: a new file is deleted when the session ends'}
         mode: {type: string, enum: [exclusive, shared], description: 'for `acquire`, `exclusive` if it is missing'}
         sequential: {type: boolean, description: 'for `create`: appends to the name how many children the parent has had, in ten digits. The parent must not be the root'}

@@ -89,7 +89,7 @@ public final class FilesResource {
 
     public static void write(Exchange exchange) {
         Query query = exchange.queryOfNode();
-        boolean parents = query.flag("parents");
+        boolean parents = query.flag("parents") || exchange.isInFilesView();
         boolean ephemeral = query.flag("ephemeral");
         query.finish();
         Name name = exchange.name();

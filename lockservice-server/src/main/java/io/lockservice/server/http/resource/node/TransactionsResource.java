@@ -142,7 +142,12 @@ public final class TransactionsResource {
             case "update" -> LedgerOperations.update(name, fields);
             case "expect" -> LedgerOperations.expect(name, fields);
             case "write" ->
-                new Request.WriteFile(name, content(fields), Condition.NONE, false, fields.flag("ephemeral"));
+                new Request.WriteFile(
+                        name,
+                        content(fields),
+                        Condition.NONE,
+                        fields.flag("parents") || exchange.isInFilesView(),
+                        fields.flag("ephemeral"));
             case "delete" -> new Request.DeleteNode(name, false, Condition.NONE);
             case "mkdir" -> new Request.MakeDirectory(name, false, false);
             case "read" -> new Request.GetStat(name, true);

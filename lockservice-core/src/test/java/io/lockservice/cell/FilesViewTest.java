@@ -1,0 +1,172 @@
+package io.lockservice.cell;
+
+import static io.lockservice.cell.Teams.A;
+import static io.lockservice.cell.Teams.B;
+import static io.lockservice.cell.TestCell.assertFailed;
+import static io.lockservice.cell.TestCell.content;
+import static io.lockservice.cell.TestCell.name;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.Sequencer;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.table.Node;
+import io.lockservice.wire.Version;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** In the files view, a name that was only locked is missing. */
+final class FilesViewTest {
+    private static final Condition IF_MISSING = new Condition(null, true, false);
+
+    private Teams teams = Teams.closed();
+
+    private Reply ask(String principal, Request request) {
+        Reply reply =
+                teams.ask(new ClientCall(request, principal, Teams.session(principal), null, null).withFilesView(true));
+        StateMachine machine = teams.cell.machine;
+        StateInvariants.check(machine);
+        assertEquals(
+                machine.digest(),
+                StateMachine.restore(
+                                TestCell.CELL,
+                                TestCell.MAX_CONTENT_BYTES,
+                                TestCell.records(machine).iterator())
+                        .digest());
+        return reply;
+    }
+
+    private Sequencer lock(String path) {
+        return ((Reply.Granted) teams.may(A, TestCell.acquire(path, LockMode.EXCLUSIVE, 0)))
+                .grant()
+                .sequencer();
+    }
+
+    private static Request create(String path, boolean isEphemeral) {
+        return new Request.WriteFile(name(path), content(""), IF_MISSING, true, isEphemeral);
+    }
+
+    private static Request all(Request... operations) {
+        return new Request.Transaction(List.of(), List.of(operations), List.of());
+    }
+
+    private List<String> list(String path) {
+        return ((Reply.Children) ask(B, new Request.ListChildren(name(path), 100, "")))
+                .children().stream().map(each -> new Name(each.name()).leaf()).toList();
+    }
+
+    private boolean holds(Request.Guard guard) {
+        return ((Reply.Transacted) ask(B, new Request.Transaction(List.of(guard), List.of(), List.of()))).succeeded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jobs", "jobs/import"})
+    void theNodesOfALockAreMissingOnlyInTheView(String path) {
+        Sequencer held = lock("jobs/import");
+        Request stat = new Request.GetStat(name(path), true);
+        Request delete = new Request.DeleteNode(name(path), false, Condition.NONE);
+        for (Request each : List.of(
+                stat,
+                delete,
+                all(stat),
+                all(delete),
+                new Request.ReadFile(name(path)),
+                new Request.ListChildren(name(path), 1, ""),
+                new Request.ListDescendants(name(path), "", false, 1, ""))) {
+            assertFailed(ProblemCode.NO_SUCH_NODE, ask(B, each));
+        }
+        assertTrue(holds(new Request.Guard.Exists(name(path), false)));
+        assertFalse(holds(new Request.Guard.Version(name(path), held.instance(), null)));
+        assertEquals(List.of("acl"), list(""));
+        assertEquals(
+                List.of(),
+                ((Reply.Descendants) ask(B, new Request.ListDescendants(name(""), "jobs", false, 100, "")))
+                        .descendants());
+        teams.may(B, stat);
+        assertFailed(ProblemCode.GENERATION_MISMATCH, teams.ask(B, create(path, false)));
+        assertNull(teams.cell.whyInvalid(held));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "a/b", "a/b/c", "a/b/c/d", "a/b/c/d/e/f", "a/b/c/x", "a/b/x"})
+    void aFileIsCreatedOnceAmongLocksAndOutlastsThem(String path) {
+        List<Sequencer> held = List.of(lock("a/b"), lock("a/b/c/d"));
+        assertTrue(assertInstanceOf(Reply.Written.class, ask(B, create(path, false)))
+                .created());
+        assertFailed(ProblemCode.GENERATION_MISMATCH, ask(B, create(path, false)));
+        held.forEach(each -> assertNull(teams.cell.whyInvalid(each)));
+        teams.cell.expire(Teams.session(A));
+        assertEquals(
+                0,
+                assertInstanceOf(Reply.Node.class, ask(B, new Request.ReadFile(name(path))))
+                        .stat()
+                        .childCount());
+        for (Name at = name(path).parent(); at != null; at = at.parent()) {
+            Node above = teams.cell.machine.state().namespace().at(at);
+            assertTrue(above.isDirectory() && !above.ephemeral(), at.path());
+        }
+    }
+
+    @Test
+    void anEphemeralFileGoesWithItsSessionAndNotWithTheLock() {
+        lock("a/b");
+        assertFailed(ProblemCode.NOT_A_FILE, ask(A, create("a", true)));
+        assertFailed(ProblemCode.PERMISSION_DENIED, ask(B, create("a/b", true)));
+        assertInstanceOf(Reply.Written.class, ask(A, create("a/b", true)));
+        teams.may(A, new Request.Release(name("a/b")));
+        assertEquals(List.of("b"), list("a"));
+        teams.cell.expire(Teams.session(A));
+        assertFalse(teams.cell.exists("a/b"));
+    }
+
+    @Test
+    void aFailedTransactionLeavesTheLocksAsTheyWere() {
+        lock("a/b");
+        lock("a/c");
+        List<Node> before = teams.cell.machine.state().namespace().nodes();
+        assertFailed(
+                ProblemCode.NO_SUCH_NODE,
+                ask(A, all(create("a/b/x", false), create("a/c", true), new Request.GetStat(name("none"), false))));
+        assertEquals(before, teams.cell.machine.state().namespace().nodes());
+    }
+
+    @Test
+    void theDeletionOfATreeStillRespectsTheLocksOfOthers() {
+        lock("a/b");
+        ask(B, create("a/file", false));
+        assertFailed(ProblemCode.PERMISSION_DENIED, ask(B, new Request.DeleteNode(name("a"), true, Condition.NONE)));
+    }
+
+    @Test
+    void aFileThatWasWrittenOutsideTheViewCanBeFound() {
+        lock("top/a");
+        lock("top/a/b");
+        teams.may(A, TestCell.file("top/a/b", "kept"));
+        assertEquals(List.of("acl", "top"), list(""));
+        assertEquals(List.of("a"), list("top"));
+        assertEquals(List.of("b"), list("top/a"));
+    }
+
+    @Test
+    void theViewBeginsWithTheFinishOfTheUpgrade() {
+        teams = Teams.ofVersion8();
+        lock("a");
+        assertInstanceOf(Reply.Node.class, ask(A, new Request.ReadFile(name("a"))));
+        assertFailed(ProblemCode.GENERATION_MISMATCH, ask(A, create("a", false)));
+        teams.cell.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
+        assertFailed(ProblemCode.NO_SUCH_NODE, ask(A, new Request.ReadFile(name("a"))));
+    }
+}

@@ -1,0 +1,34 @@
+package io.lockservice.server.contract;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+/** The header Lockservice-View, and the directories of a transaction. */
+final class FilesViewContractTest extends ContractTest {
+    private static final String VIEW = "Lockservice-View: files";
+
+    @Test
+    void onlyACallerThatAsksMissesTheFileOfALock() {
+        String name = unique("locked");
+        granted(name, open(), "");
+        assertEquals(200, send("GET", file(name), "").status());
+        assertEquals(404, send("GET", file(name), "", VIEW).status());
+        assertEquals(400, send("GET", file(name), "", "Lockservice-View: all").status());
+        assertEquals(201, send("PUT", file(name + "/a/b"), "", VIEW).status());
+        assertEquals(1, get(lock(name)).list("holders").size());
+    }
+
+    @Test
+    void aTransactionCreatesDirectoriesOnRequest() {
+        assertEquals(404, send("POST", "/v1/txn", deepWrite("")).status());
+        assertEquals(
+                200, send("POST", "/v1/txn", deepWrite(",\"parents\":true")).status());
+        assertEquals(200, send("POST", "/v1/txn", deepWrite(""), VIEW).status());
+    }
+
+    private static String deepWrite(String more) {
+        return "{\"then\":[{\"op\":\"write\",\"content\":\"\",\"name\":\"" + printed(unique("deep")) + "/a/b\"" + more
+                + "}]}";
+    }
+}
