@@ -10,6 +10,7 @@ import io.lockservice.LockBusyException;
 import io.lockservice.LockService;
 import io.lockservice.WriteOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Logger;
@@ -55,5 +56,17 @@ class LockedNamesTest extends ServiceFixture {
         } finally {
             log.setFilter(null);
         }
+    }
+
+    @Test
+    void aWatchedDirectoryHasNoLocks() throws Exception {
+        BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
+        own.lock(name);
+        own.lock(name + "/a/lock");
+        other.watchDirectory(name, files -> seen.add(List.copyOf(files.keySet())));
+        assertEquals(List.of(), seen.take());
+        own.write(name + "/a/state", "");
+        assertEquals(List.of("a/state"), seen.take());
+        assertEquals("not-a-directory", codeOf(() -> other.watchDirectory(name + "/a/state", files -> {})));
     }
 }
