@@ -40,13 +40,13 @@ final class ClientTransaction implements CellTransaction {
     @Override
     public CellTransaction ifVersion(String name, String version) {
         Version wanted = Version.parse(version);
-        guards.add(Guard.version(Files.checked(name), wanted.instance(), wanted.generation()));
+        guards.add(Guard.version(fullName(name), wanted.instance(), wanted.generation()));
         return this;
     }
 
     @Override
     public CellTransaction ifMissing(String name) {
-        guards.add(Guard.absent(Files.checked(name)));
+        guards.add(Guard.absent(fullName(name)));
         return this;
     }
 
@@ -61,24 +61,28 @@ final class ClientTransaction implements CellTransaction {
 
     @Override
     public CellTransaction read(String name) {
-        return add(name, Step.read(name), Files::fileOf);
+        return add(name, Step.read(fullName(name)), Files::fileOf);
     }
 
     @Override
     public CellTransaction write(String name, byte[] content) {
         byte[] copy = content.clone();
-        return add(name, Step.write(name, copy), stat -> new CellFile(copy, Version.textOf(stat)));
+        return add(name, Step.write(fullName(name), copy), stat -> new CellFile(copy, Version.textOf(stat)));
     }
 
     @Override
     public CellTransaction delete(String name) {
-        steps.add(Step.delete(Files.checked(name)));
+        steps.add(Step.delete(fullName(name)));
         files.remove(name);
         return this;
     }
 
+    private String fullName(String name) {
+        return Files.checked(calls.fullName(name));
+    }
+
     private <T> CellTransaction add(String name, Step<T> step, Function<T, CellFile> file) {
-        files.put(Files.checked(name), result -> file.apply(result.get(step)));
+        files.put(name, result -> file.apply(result.get(step)));
         steps.add(step);
         return this;
     }
