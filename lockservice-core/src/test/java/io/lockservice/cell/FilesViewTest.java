@@ -121,15 +121,16 @@ final class FilesViewTest {
     }
 
     @Test
-    void anEphemeralFileGoesWithItsSessionAndNotWithTheLock() {
-        lock("a/b");
-        assertFailed(ProblemCode.NOT_A_FILE, ask(A, create("a", true)));
-        assertFailed(ProblemCode.PERMISSION_DENIED, ask(B, create("a/b", true)));
-        assertInstanceOf(Reply.Written.class, ask(A, create("a/b", true)));
-        teams.may(A, new Request.Release(name("a/b")));
-        assertEquals(List.of("b"), list("a"));
+    void aFormerHoldersEphemeralWriteCannotEndTheNextHoldersLock() {
+        lock("a");
+        assertFailed(ProblemCode.GENERATION_MISMATCH, ask(A, create("a", true)));
+        assertInstanceOf(
+                Reply.Written.class,
+                ask(A, new Request.WriteFile(name("a"), content("address"), Condition.NONE, true, true)));
+        teams.may(A, new Request.Release(name("a")));
+        teams.may(B, TestCell.acquire("a", LockMode.EXCLUSIVE, 0));
         teams.cell.expire(Teams.session(A));
-        assertFalse(teams.cell.exists("a/b"));
+        assertTrue(teams.cell.exists("a"));
     }
 
     @Test
@@ -139,7 +140,7 @@ final class FilesViewTest {
         List<Node> before = teams.cell.machine.state().namespace().nodes();
         assertFailed(
                 ProblemCode.NO_SUCH_NODE,
-                ask(A, all(create("a/b/x", false), create("a/c", true), new Request.GetStat(name("none"), false))));
+                ask(A, all(create("a/b/x", false), create("a/c", false), new Request.GetStat(name("none"), false))));
         assertEquals(before, teams.cell.machine.state().namespace().nodes());
     }
 

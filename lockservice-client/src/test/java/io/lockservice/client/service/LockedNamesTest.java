@@ -38,9 +38,9 @@ class LockedNamesTest extends ServiceFixture {
         Hold hold = own.lock(name);
         other.watch(name, file -> seen.add(file.map(CellFile::text).orElse("-")));
         assertEquals("-", seen.take());
-        own.write(name, "", WriteOption.ephemeral(), WriteOption.fencedBy(hold));
+        own.write(name, "", WriteOption.fencedBy(hold));
         assertEquals("", seen.take());
-        own.close();
+        own.delete(name);
         assertEquals("-", seen.take());
     }
 

@@ -35,16 +35,6 @@ final class OwnershipChecks {
                 : null;
     }
 
-    /** Why the caller's session may not become the owner of a lock's node. The end of that session would delete the node. */
-    @Nullable
-    Problem owningDenied(Name name, ClientCall call) {
-        return deletionDenied(name, call, false) == null
-                ? null
-                : denied(
-                        "another principal has locked or restricted '" + name
-                                + "', which an ephemeral file would undo at its end; acquire the lock first, or use another name");
-    }
-
     /** An instance without a session belongs to its creator. */
     private boolean isInstanceOfOthers(Node node, ClientCall call) {
         if (node.isPermanentInstance() || (node.owner() == null && rights.isSecret(node.name()))) {

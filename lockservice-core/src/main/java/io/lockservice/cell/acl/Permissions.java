@@ -110,10 +110,6 @@ public final class Permissions {
             boolean deletesNothing =
                     operation.range() == null && state.filesView().hides(name, call);
             return deletesNothing ? null : ownership.deletionDenied(name, call, isRetired);
-        } else if (operation.request() instanceof Request.WriteFile write
-                && write.ephemeral()
-                && state.filesView().hides(name, call)) {
-            return ownership.owningDenied(name, call);
         }
         boolean changes = operation.does(Action.WRITE) || operation.does(Action.LOCK) || operation.does(Action.SET_ACL);
         return changes && !operation.checksOwnerItself() ? ownership.changeDenied(name, call) : null;

@@ -179,13 +179,6 @@ public record Node(
         return draft.toNode();
     }
 
-    /** The same ephemeral node, to be removed with {@code session}. */
-    public Node ownedBy(String session) {
-        Draft draft = new Draft(this);
-        draft.owner = session;
-        return draft.toNode();
-    }
-
     /** The same node, to be removed only when a client deletes it. */
     public Node permanent() {
         return withoutOwner(Stay.PERMANENT);

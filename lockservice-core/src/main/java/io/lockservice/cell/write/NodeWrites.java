@@ -77,10 +77,9 @@ public final class NodeWrites {
         if (locked == null) {
             obstacle =
                     state.whyNoParents(name, request.parents(), above -> above.takesChildren() || above.isForLocks());
-        } else if (request.ephemeral() && locked.childCount() > 0) {
-            obstacle = new Problem(
-                    ProblemCode.NOT_A_FILE,
-                    "'" + name + "' has locks below it, so it cannot be an ephemeral file; use another name");
+        } else if (request.ephemeral()) {
+            // No session may own a lock's node: its end would take the lock from a later holder.
+            return writeFile(request, session, change);
         }
         if (obstacle == null) {
             obstacle = mismatch(request.condition(), name, null);
@@ -93,12 +92,7 @@ public final class NodeWrites {
         if (locked == null) {
             return made(name, instance -> Node.file(name, owner, request.content(), instance), change);
         }
-        if (owner != null) {
-            state.sessions().of(owner).ephemerals().add(name);
-        }
-        Node file = owner == null
-                ? locked.asLockFile().permanent()
-                : locked.asLockFile().ownedBy(owner);
+        Node file = locked.asLockFile().permanent();
         return new Reply.Written(rewritten(file, request.content(), change).stat(), true);
     }
 
