@@ -56,7 +56,7 @@ public interface AsyncLockService {
     }
 
     /** The same for a trailing lambda, with options. */
-    default CompletableFuture<Void> startCandidacy(String name, List<LockOption> options, LeaderWork<?> work) {
+    default CompletableFuture<Void> startCandidacyWith(String name, List<LockOption> options, LeaderWork<?> work) {
         return startCandidacy(name, work, options.toArray(LockOption[]::new));
     }
 

@@ -48,4 +48,12 @@ public interface LockOption {
     static LockOption reentrant() {
         return new Options.Reentrant();
     }
+
+    /**
+     * Sets how long a leader keeps its lock after it was asked to stop, if its work has not ended. It always has the rest of the lease,
+     * which is the default for elections. Shards have 30 s. A client that closes waits for its own timeout instead.
+     */
+    static LockOption stopTimeout(Duration timeout) {
+        return new Options.StopTimeout(timeout);
+    }
 }

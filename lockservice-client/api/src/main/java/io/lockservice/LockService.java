@@ -105,7 +105,7 @@ public interface LockService extends AutoCloseable {
      * </ul>
      *
      * <p>In the last two cases, the client interrupts the work, and the next candidate takes over as soon as the work has ended. If the
-     * work hangs, the next candidate has to wait for the rest of the lease.
+     * work hangs, the next candidate has to wait for the rest of the lease, or for the {@link LockOption#stopTimeout}.
      *
      * <p>A candidate keeps trying while the cell is unreachable, even if this client has never reached it.
      *
@@ -126,7 +126,7 @@ public interface LockService extends AutoCloseable {
     }
 
     /** The same for a trailing lambda, with options. */
-    default void elect(String name, List<LockOption> options, AnyLeaderWork work) throws Exception {
+    default void electWith(String name, List<LockOption> options, AnyLeaderWork work) throws Exception {
         elect(name, work::lead, options.toArray(LockOption[]::new));
     }
 

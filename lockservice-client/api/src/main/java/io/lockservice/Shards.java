@@ -10,7 +10,8 @@ public interface Shards extends AutoCloseable {
     interface Work {
         /**
          * Works on a shard, which is a number from 0. If the shard must move, the hold is lost and the thread is interrupted. The next
-         * owner waits until this method has ended. If it returns earlier, the program keeps the shard.
+         * owner waits until this method has ended, up to the {@link LockOption#stopTimeout}. If it
+         * returns earlier, the program keeps the shard.
          *
          * @throws Exception if the work fails. The client logs that, and takes the shard again after a pause
          */

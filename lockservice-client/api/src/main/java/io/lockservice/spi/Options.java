@@ -21,6 +21,8 @@ public final class Options {
 
     public record RetryOnError() implements LockOption {}
 
+    public record StopTimeout(Duration timeout) implements LockOption {}
+
     public record Permits(int count) implements LockOption {}
 
     public record Reentrant() implements LockOption {}

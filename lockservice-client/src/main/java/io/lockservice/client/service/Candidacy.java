@@ -9,7 +9,6 @@ import io.lockservice.UnknownOutcomeException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.election.Campaign;
 import io.lockservice.client.internal.log.PlainLog;
-import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
@@ -24,7 +23,7 @@ final class Candidacy implements Resource, Campaign.Work {
     private final Calls calls;
     private final String name;
     private final LeaderWork<?> work;
-    private final LockOptions options;
+    private final LockKind kind;
     private final Campaign campaign;
     private final Promise<Void> done = Promise.promise();
     private @Nullable ClientHold leading;
@@ -34,7 +33,7 @@ final class Candidacy implements Resource, Campaign.Work {
         this.calls = locks.calls();
         this.name = name;
         this.work = work;
-        this.options = kind.options();
+        this.kind = kind;
         this.campaign = new Campaign(
                 locks.sessions(),
                 kind.wanted(Checked.nodeName("an election", calls.fullName(name))),
@@ -82,7 +81,7 @@ final class Candidacy implements Resource, Campaign.Work {
     @Override
     public Future<Boolean> lead(Campaign.Term term) {
         LeaderThread thread = new LeaderThread(term, calls.loop);
-        ClientHold hold = new ClientHold(calls, name, term.lock(), null, options.lockDelayMs(), thread);
+        ClientHold hold = new ClientHold(calls, name, term.lock(), null, kind, thread);
         leading = hold;
         hold.watch();
         calls.offLoop(() -> thread.run(() -> {

@@ -35,7 +35,7 @@ final class ClientHold implements Hold, Resource {
     private final List<HeldLock> all;
     private final Session session;
     private final long marginNanos;
-    private final long lockDelayMs;
+    private final LockKind kind;
     private final @Nullable LeaderThread leader;
     private final CountDownLatch over = new CountDownLatch(1);
 
@@ -57,7 +57,7 @@ final class ClientHold implements Hold, Resource {
             String name,
             HeldLock lock,
             @Nullable HeldLocks several,
-            long lockDelayMs,
+            LockKind kind,
             @Nullable LeaderThread leader) {
         this.leader = leader;
         this.calls = calls;
@@ -67,7 +67,7 @@ final class ClientHold implements Hold, Resource {
         this.all = several == null ? List.of(lock) : several.all();
         this.session = lock.session();
         this.marginNanos = TimeUnit.MILLISECONDS.toNanos(Lease.stopMarginMs(session.leaseMs()));
-        this.lockDelayMs = lockDelayMs;
+        this.kind = kind;
     }
 
     /** Begins to look for a loss, on the loop. */
@@ -253,12 +253,15 @@ final class ClientHold implements Hold, Resource {
             listeners.forEach(calls::offLoop);
         }
         // The session may live on. Work that hangs must then keep others out no longer than an expiry would.
-        calls.loop.after(session.remainingMs() + lockDelayMs, () -> {
-            // A service that closes lets the lease run out instead.
-            if (!calls.isClosing()) {
-                release();
-            }
-        });
+        calls.loop.after(
+                Math.max(session.remainingMs(), inOrder ? kind.stopMs() : 0)
+                        + kind.options().lockDelayMs(),
+                () -> {
+                    // A service that closes lets the lease run out instead.
+                    if (!calls.isClosing()) {
+                        release();
+                    }
+                });
     }
 
     /** Whether the lock was lost before it was closed. */

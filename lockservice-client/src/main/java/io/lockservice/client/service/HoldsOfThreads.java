@@ -19,7 +19,7 @@ final class HoldsOfThreads {
     private final Locks locks;
     private final Map<Key, ClientHold> taken = new HashMap<>();
 
-    private record Key(Thread thread, String fullName) {}
+    private record Key(Thread thread, String fullName, boolean isPermit) {}
 
     HoldsOfThreads(Locks locks) {
         this.locks = locks;
@@ -28,7 +28,7 @@ final class HoldsOfThreads {
     /** A {@code wait} of null has no limit. */
     Pending<Hold> lock(Thread thread, String name, @Nullable Duration wait, List<LockOption> options) {
         LockKind kind = LockKind.of(options, LockKind.Use.BLOCKING);
-        Key key = new Key(thread, locks.calls().fullName(name));
+        Key key = new Key(thread, locks.calls().fullName(name), kind.permits() > 0);
         ClientHold outer = taken.get(key);
         if (kind.isReentrant() && outer != null && outer.covers(kind.options().mode())) {
             outer.throwIfLost();
@@ -42,7 +42,7 @@ final class HoldsOfThreads {
     Pending<Hold> lockAll(Thread thread, List<String> names, @Nullable Duration wait, List<LockOption> options) {
         LockKind kind = LockKind.of(options, LockKind.Use.SEVERAL);
         List<Key> keys = names.stream()
-                .map(each -> new Key(thread, locks.calls().fullName(each)))
+                .map(each -> new Key(thread, locks.calls().fullName(each), false))
                 .toList();
         return take(thread, keys, wait, kind, () -> locks.lockAll(names, wait, kind));
     }

@@ -15,7 +15,9 @@ import java.util.List;
  *
  * @param permits 0 unless the name is a semaphore
  */
-record LockKind(LockOptions options, int permits, boolean isReentrant, boolean retriesOnError) {
+record LockKind(LockOptions options, int permits, boolean isReentrant, boolean retriesOnError, long stopMs) {
+    private static final long SHARD_STOP_MS = 30_000;
+
     /** The calls that take options. */
     enum Use {
         BLOCKING,
@@ -29,6 +31,7 @@ record LockKind(LockOptions options, int permits, boolean isReentrant, boolean r
     static LockKind of(List<LockOption> given, Use use) {
         LockOptions options = LockOptions.exclusive().withOwnActor();
         int permits = 0;
+        long stopMs = use == Use.SHARDS ? SHARD_STOP_MS : 0;
         boolean leads = use == Use.ELECTION || use == Use.SHARDS;
         for (LockOption each : given) {
             if (each instanceof Options.Shared) {
@@ -52,12 +55,19 @@ record LockKind(LockOptions options, int permits, boolean isReentrant, boolean r
                         "reentrant is an option of lock and tryLock, which know the holder's thread");
             } else if (each instanceof Options.RetryOnError) {
                 require(leads, "retryOnError is an option of elections; leave it out for a lock");
+            } else if (each instanceof Options.StopTimeout stop) {
+                require(leads, "stopTimeout is an option of elections and shards; leave it out for a lock");
+                stopMs = Checked.wait(stop.timeout()).toMillis();
             } else {
                 throw new IllegalArgumentException("this client does not know the option " + each);
             }
         }
         return new LockKind(
-                options, permits, given.contains(LockOption.reentrant()), given.contains(LockOption.retryOnError()));
+                options,
+                permits,
+                given.contains(LockOption.reentrant()),
+                given.contains(LockOption.retryOnError()),
+                stopMs);
     }
 
     private static void require(boolean condition, String otherwise) {

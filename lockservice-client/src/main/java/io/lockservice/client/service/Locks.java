@@ -23,9 +23,7 @@ record Locks(Calls calls, SessionKeeper sessions) {
     /** A {@code limit} of null is none. */
     Pending<ClientHold> lock(String name, @Nullable Duration limit, LockKind kind) {
         return waitFor(
-                kind.wanted(calls.fullName(name)),
-                limit,
-                lock -> new ClientHold(calls, name, lock, null, kind.options().lockDelayMs(), null));
+                kind.wanted(calls.fullName(name)), limit, lock -> new ClientHold(calls, name, lock, null, kind, null));
     }
 
     Pending<ClientHold> lockAll(List<String> names, @Nullable Duration limit, LockKind kind) {
@@ -34,13 +32,7 @@ record Locks(Calls calls, SessionKeeper sessions) {
         return waitFor(
                 all.wanted(),
                 limit,
-                last -> new ClientHold(
-                        calls,
-                        String.join(", ", names),
-                        last,
-                        all.take(),
-                        kind.options().lockDelayMs(),
-                        null));
+                last -> new ClientHold(calls, String.join(", ", names), last, all.take(), kind, null));
     }
 
     private Pending<ClientHold> waitFor(

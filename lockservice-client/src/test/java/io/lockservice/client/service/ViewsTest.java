@@ -12,9 +12,12 @@ import io.lockservice.InstanceOption;
 import io.lockservice.Leader;
 import io.lockservice.LockLostException;
 import io.lockservice.LockOption;
+import io.lockservice.LockService;
 import io.lockservice.Registration;
 import io.lockservice.Shards;
 import io.lockservice.WriteOption;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionListener;
 import io.lockservice.client.service.ServiceFixture.Background;
 import java.net.URI;
 import java.time.Duration;
@@ -25,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -137,6 +141,26 @@ class ViewsTest extends ServiceFixture {
         close.result.get();
         other.tryLock(name + "-permits", Duration.ZERO, ONE).close();
         other.tryLockAll(List.of(name, name + "2"), Duration.ZERO).close();
+    }
+
+    @Test
+    void anOwnerThatStopsInOrderKeepsItsShardBeyondItsLease() throws Exception {
+        LockService brief = withLease(Duration.ofSeconds(4));
+        CountDownLatch renewals = new CountDownLatch(6);
+        Shards shards = brief.ownShards(name, 1, (shard, hold) -> {
+            hold.waitLost();
+            client.sessions().iterator().next().addListener(new SessionListener() {
+                @Override
+                public void renewed(Session session) {
+                    renewals.countDown();
+                }
+            });
+            renewals.await();
+            brief.write(name + "-saved", "", WriteOption.fencedBy(hold));
+        });
+        until("the shard is owned", () -> shards.owned().size() == 1);
+        shards.setWeight(0).get();
+        assertTrue(other.read(name + "-saved").isPresent());
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class IsolatedCell implements TestCell {
             LockServiceClient client = cell.client(name);
             // The threads for listeners take this loader. The kit restores the caller's afterwards.
             Thread.currentThread().setContextClassLoader(TestCell.class.getClassLoader());
-            return LockServices.over(client, sessions);
+            return LockServices.over(client, sessions, System.getProperty(Setting.BASE_DIRECTORY.property(), ""));
         });
     }
 

@@ -7,6 +7,7 @@ import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +25,17 @@ final class BeanCandidacy {
     private final Thread candidate;
     private volatile @Nullable Term term;
 
-    BeanCandidacy(LockService service, String lock, String role, LeaderWork<?> work, LeaderListeners listeners) {
+    BeanCandidacy(
+            LockService service,
+            String lock,
+            String role,
+            LeaderWork<?> work,
+            LeaderListeners listeners,
+            Duration stopTimeout) {
         this.role = role;
         this.work = work;
         this.listeners = listeners;
-        this.candidate = new Thread(() -> stand(service, lock), "lockservice-candidate");
+        this.candidate = new Thread(() -> stand(service, lock, stopTimeout), "lockservice-candidate");
     }
 
     void begin() {
@@ -37,9 +44,9 @@ final class BeanCandidacy {
         candidate.start();
     }
 
-    private void stand(LockService service, String lock) {
+    private void stand(LockService service, String lock, Duration stopTimeout) {
         try {
-            service.elect(lock, this::lead, LockOption.retryOnError());
+            service.elect(lock, this::lead, LockOption.retryOnError(), LockOption.stopTimeout(stopTimeout));
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         } catch (Exception refused) {

@@ -73,7 +73,7 @@ public final class LeaderBeans
         }
         LockService service = application.getBean(LockService.class);
         LeaderListeners listeners = new LeaderListeners(application);
-        candidates.put(lock, () -> new BeanCandidacy(service, lock, role, work, listeners));
+        candidates.put(lock, () -> new BeanCandidacy(service, lock, role, work, listeners, timeout));
     }
 
     @Override
