@@ -97,6 +97,8 @@ final class LimitsTest {
         known.putAll(Map.of("History.DEFAULT_VERSIONS", 20L, "History.HEAP_SHARE", 8L));
         known.put("History.MOST_DROPPED", 10_000L);
         known.putAll(Map.of("HistoryRules.MOST", 2_000L, "PastVersion.FIXED_BYTES", 450L));
+        // This one counts only in the files view.
+        known.put("FilesView.MOST_SEARCHED", 32L);
         // This one counts only with strict ACLs.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
