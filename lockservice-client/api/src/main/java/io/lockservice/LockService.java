@@ -137,7 +137,7 @@ public interface LockService extends AutoCloseable {
      * <p>This call returns when the program is a member, or else after the timeout. The client then keeps trying.
      *
      * @param count 1 to 1,024
-     * @throws CellException {@code shards-differ} if the group has another count
+     * @throws CellException {@code shards-differ} if the group has another count, or another refusal of the cell
      */
     default Shards ownShards(String directory, int count, Shards.Work work, LockOption... options)
             throws InterruptedException {

@@ -29,6 +29,9 @@ final class ClientShards implements Shards, Resource {
     private final LockKind kind;
     private final ShardOwnership member;
 
+    /** From then on, nobody would hear of a refusal. Confined to the loop. */
+    private boolean hasReturned;
+
     /** Begins to join, on the loop. */
     ClientShards(
             Locks locks, SessionOptions session, String directory, int count, Work work, List<LockOption> options) {
@@ -40,16 +43,22 @@ final class ClientShards implements Shards, Resource {
         // All copies of a program have the same name, so that cannot be the id.
         ShardOptions own = ShardOptions.named(UUID.randomUUID().toString()).withSession(session);
         this.member = ShardOwnership.joinWith(
-                calls.client, calls.fullName(directory), count, (shard, lock, ofMember) -> elect(shard, lock), own);
+                calls.client,
+                calls.fullName(directory),
+                count,
+                (shard, lock, ofMember) -> elect(shard, lock),
+                own,
+                failure -> !hasReturned && !calls.client.retries().isTemporary(failure));
     }
 
-    /** Fails only if the group has another number of shards. In an outage the member joins later. */
+    /** Fails if the cell refuses the member. In an outage the member joins later. */
     Pending<Shards> begin() {
         calls.keep(this);
         Future<Void> joined = member.joined().onFailure(refused -> end());
         return new Pending<>(
                 calls.loop
                         .within(calls.client.retries().operationTimeoutMs(), joined)
+                        .andThen(waited -> hasReturned = true)
                         .compose(waited -> joined.failed()
                                 ? Future.failedFuture(calls.isClosing() ? Failures.closed() : joined.cause())
                                 : Future.succeededFuture(this)),

@@ -77,8 +77,8 @@ final class HoldsOfThreads {
             ClientHold earlier = taken.get(key);
             if (earlier != null && earlier.isHeld()) {
                 return "this thread holds " + key.fullName()
-                        + " already, and would wait for itself. Release it first, or pass"
-                        + " LockOption.reentrant() for the same mode. Coroutines and other tasks that share threads need async()";
+                        + " already, and would wait for itself. Release it first. A single lock can be"
+                        + " LockOption.reentrant(), in the same mode. Coroutines and other tasks that share threads need async()";
             }
         }
         return null;

@@ -3,7 +3,6 @@ package io.lockservice.client.service;
 import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
-import java.util.Optional;
 
 /** Creates a {@link LockService} on top of a full client, for programs that use both APIs. */
 public final class LockServices {
@@ -23,27 +22,5 @@ public final class LockServices {
     /** Same as {@link #over(LockServiceClient, SessionOptions)}, with a {@linkplain LockService.Builder#baseDirectory base directory}. */
     public static LockService over(LockServiceClient client, SessionOptions sessions, String baseDirectory) {
         return new BlockingService(client, sessions, false, baseDirectory);
-    }
-
-    /**
-     * What a service is built on.
-     *
-     * @hidden
-     */
-    public record Parts(LockServiceClient client, SessionOptions sessions, boolean isClosed) {}
-
-    /**
-     * Looks into a service, also through proxies and wrappers that pass {@code async()} on. Empty for any other implementation, which
-     * includes another copy of these classes.
-     *
-     * @hidden
-     */
-    public static Optional<Parts> partsOf(LockService service) {
-        return service.async() instanceof AsyncService own
-                ? Optional.of(new Parts(
-                        own.calls().client,
-                        own.services().sessions(),
-                        own.calls().isClosing()))
-                : Optional.empty();
     }
 }

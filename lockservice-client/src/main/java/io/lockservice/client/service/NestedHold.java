@@ -2,9 +2,17 @@ package io.lockservice.client.service;
 
 import io.lockservice.Hold;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** What a reentrant call gets if its thread holds the lock already. Only the outer hold releases. */
-record NestedHold(ClientHold outer) implements Hold {
+final class NestedHold implements Hold {
+    private final ClientHold outer;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    NestedHold(ClientHold outer) {
+        this.outer = outer;
+    }
+
     @Override
     public String name() {
         return outer.name();
@@ -22,22 +30,22 @@ record NestedHold(ClientHold outer) implements Hold {
 
     @Override
     public boolean isHeld() {
-        return outer.isHeld();
+        return !isClosed.get() && outer.isHeld();
     }
 
     @Override
     public Duration remaining() {
-        return outer.remaining();
+        return isClosed.get() ? Duration.ZERO : outer.remaining();
     }
 
     @Override
     public boolean waitLost(Duration timeout) throws InterruptedException {
-        return outer.waitLost(timeout);
+        return isClosed.get() || outer.waitLost(timeout);
     }
 
     @Override
     public void waitLost() throws InterruptedException {
-        outer.waitLost();
+        waitLost(Duration.ofSeconds(Long.MAX_VALUE));
     }
 
     @Override
@@ -47,6 +55,8 @@ record NestedHold(ClientHold outer) implements Hold {
 
     @Override
     public void close() {
-        outer.throwIfLost();
+        if (!isClosed.getAndSet(true)) {
+            outer.throwIfLost();
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.CancellationException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class ShardMember {
     private final Elections elections;
     private final Changes changes;
     private final Backoff pauses;
+    private final Predicate<Throwable> isFinal;
     private final Supplier<Future<Void>> closer = this::leave;
 
     private int weight;
@@ -52,7 +54,14 @@ final class ShardMember {
 
     private record Left(Throwable reason, Promise<Void> done) {}
 
-    ShardMember(LockServiceClient client, Layout layout, int shards, ShardOptions options, Elections elections) {
+    ShardMember(
+            LockServiceClient client,
+            Layout layout,
+            int shards,
+            ShardOptions options,
+            Elections elections,
+            Predicate<Throwable> isFinal) {
+        this.isFinal = isFinal;
         this.client = client;
         this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
@@ -136,7 +145,7 @@ final class ShardMember {
 
     private void failed(Promise<Void> done, Throwable failure, int failures) {
         String problem = options.id() + " cannot share the shards of " + layout.directory();
-        if (Problems.isCode(failure, Planner.SHARDS_DIFFER)) {
+        if (Problems.isCode(failure, Planner.SHARDS_DIFFER) || isFinal.test(failure)) {
             LOG.log(System.Logger.Level.ERROR, problem + ": " + failure.getMessage());
             leave(failure);
         } else {

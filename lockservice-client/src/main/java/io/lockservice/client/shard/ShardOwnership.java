@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.zip.CRC32;
 
 /**
@@ -58,11 +59,11 @@ public final class ShardOwnership implements AutoCloseable {
      */
     public static ShardOwnership join(
             LockServiceClient client, String directory, int shards, ShardOwner owner, ShardOptions options) {
-        return joinWith(client, directory, shards, Elections.of(owner, options.election()), options);
+        return joinWith(client, directory, shards, Elections.of(owner, options.election()), options, failure -> false);
     }
 
     /**
-     * The same with elections that the caller runs.
+     * The same with elections that the caller runs. The member leaves after a failure that {@code isFinal}.
      *
      * @hidden
      */
@@ -71,13 +72,15 @@ public final class ShardOwnership implements AutoCloseable {
             String directory,
             int shards,
             ShardElection.Starter starter,
-            ShardOptions options) {
+            ShardOptions options,
+            Predicate<Throwable> isFinal) {
         checkShards(shards);
         Layout layout = layoutOf(directory);
         Checked.nodeName("a member", layout.members() + "/" + options.id());
         client.checkOpen();
         Elections elections = new Elections(layout, starter);
-        return new ShardOwnership(client, elections, new ShardMember(client, layout, shards, options, elections));
+        return new ShardOwnership(
+                client, elections, new ShardMember(client, layout, shards, options, elections, isFinal));
     }
 
     /** Asks the cell who owns a shard; empty if nobody does at the moment. The caller need not be a member. */

@@ -2,6 +2,7 @@ package io.lockservice.client.service;
 
 import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,7 +78,9 @@ class LockKindsTest extends ServiceFixture {
     @Test
     void onlyTheOuterHoldReleasesAndAnInnerCallLearnsOfALoss() throws Exception {
         Hold outer = own.lock(name, AGAIN);
-        own.lock(name, AGAIN, LockOption.shared()).close();
+        Hold inner = own.lock(name, AGAIN, LockOption.shared());
+        inner.close();
+        assertFalse(inner.isHeld());
         assertTrue(outer.isHeld());
         assertTrue(
                 new Background<>(() -> own.tryLock(name, Duration.ZERO, AGAIN)).failure() instanceof LockBusyException);

@@ -103,6 +103,8 @@ class ViewsTest extends ServiceFixture {
         });
         until("the first owns all", () -> first.owned().size() == 4);
         assertEquals("shards-differ", codeOf(() -> other.ownShards(name, 5, (shard, hold) -> {})));
+        other.write(name + "-file", "text");
+        assertEquals("not-a-directory", codeOf(() -> other.ownShards(name + "-file", 4, (shard, hold) -> {})));
         BlockingQueue<Boolean> found = new LinkedBlockingQueue<>();
         Shards second = other.ownShards(
                 name,

@@ -1,7 +1,7 @@
 package io.lockservice.spring.boot;
 
 import io.lockservice.LockService;
-import io.lockservice.client.service.LockServices;
+import io.lockservice.client.service.ServiceParts;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.BeanCreationException;
@@ -12,7 +12,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.NamedBeanHolder;
 
 /** The application's own {@link LockService} bean, if the starter can share its connection. */
-record OwnService(String bean, LockServices.Parts parts) {
+record OwnService(String bean, ServiceParts parts) {
     /** The name of the starter's bean. Applications often have one named {@code lockService} already. */
     static final String OF_STARTER = "lockServiceEntryPoint";
 
@@ -44,12 +44,10 @@ record OwnService(String bean, LockServices.Parts parts) {
         }
     }
 
-    private static Optional<LockServices.Parts> partsOf(LockService service) {
+    private static Optional<ServiceParts> partsOf(LockService service) {
         try {
             // A test may verify that nobody has called its mock.
-            return service.getClass().getName().contains("$MockitoMock$")
-                    ? Optional.empty()
-                    : LockServices.partsOf(service);
+            return service.getClass().getName().contains("$MockitoMock$") ? Optional.empty() : ServiceParts.of(service);
         } catch (RuntimeException notImplemented) {
             return Optional.empty();
         }

@@ -12,6 +12,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.service.LockServices;
+import io.lockservice.client.service.ServiceParts;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.spring.boot.check.PropertyCheck;
@@ -155,7 +156,7 @@ class ConnectionTest {
                 assertLocks(context);
                 until("the role leads", context.getBean(Context.class)::isLeader);
                 assertSame(
-                        LockServices.partsOf(own).orElseThrow().client(),
+                        ServiceParts.of(own).orElseThrow().client(),
                         context.getBean(NameRegistry.class).client());
                 assertEquals(33_000, context.getBean(SessionOptions.class).leaseMs());
             });

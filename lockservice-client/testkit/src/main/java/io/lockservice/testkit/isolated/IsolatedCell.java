@@ -4,6 +4,7 @@ import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.service.LockServices;
+import io.lockservice.client.service.ServiceParts;
 import io.lockservice.client.testkit.ClientNetwork;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.spi.Setting;
@@ -43,7 +44,7 @@ public final class IsolatedCell implements TestCell {
     @Override
     public LockService client(String name, Duration lease) {
         LockService known = services.get(name);
-        if (known != null && LockServices.partsOf(known).orElseThrow().isClosed()) {
+        if (known != null && ServiceParts.of(known).orElseThrow().isClosed()) {
             services.remove(name);
         }
         return services.computeIfAbsent(name, made -> {
