@@ -35,8 +35,8 @@ final class ReleasedClasses extends URLClassLoader {
         }.loadClass(program.getName());
     }
 
-    ReleasedClasses(int version) throws MalformedURLException {
-        super(new URL[0], ReleasedClasses.class.getClassLoader());
+    ReleasedClasses(int version, URL... first) throws MalformedURLException {
+        super(first, ReleasedClasses.class.getClassLoader());
         for (Path jar : Release.of(version).clientJars()) {
             addURL(jar.toUri().toURL());
         }

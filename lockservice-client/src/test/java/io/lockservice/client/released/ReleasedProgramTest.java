@@ -52,7 +52,11 @@ class ReleasedProgramTest extends CellTest {
     @ParameterizedTest
     @MethodSource("io.lockservice.process.Release#withInterface")
     void lockServiceWithTheReleasedClient(Release release) throws Exception {
-        runMain(new ReleasedClasses(release.version()).loadClass(ReleasedService.class.getName()));
+        // Today's build of the program may have chosen newer overloads.
+        ReleasedClasses.compiledAgainst(release.version(), ReleasedService.class, directory);
+        ClassLoader released =
+                new ReleasedClasses(release.version(), directory.toUri().toURL());
+        runMain(released.loadClass(ReleasedService.class.getName()));
     }
 
     @ParameterizedTest

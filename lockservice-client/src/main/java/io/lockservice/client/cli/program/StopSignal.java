@@ -19,7 +19,7 @@ public final class StopSignal {
 
     private static final long DELAY_MS = 100;
 
-    private static final Set<CompletableFuture<Void>> UNFINISHED = ConcurrentHashMap.newKeySet();
+    private static final Set<StopSignal> UNFINISHED = ConcurrentHashMap.newKeySet();
 
     private static volatile boolean wasInterrupted;
 
@@ -39,7 +39,7 @@ public final class StopSignal {
                 },
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
-        UNFINISHED.add(finished);
+        UNFINISHED.add(this);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class StopSignal {
     public static void passOnInterrupt() {
         Runnable die = () -> {
             if (wasInterrupted) {
-                UNFINISHED.forEach(CompletableFuture::join);
+                UNFINISHED.forEach(each -> each.finished.join());
                 Signals.dieOfInterrupt();
             }
         };
@@ -88,7 +88,7 @@ public final class StopSignal {
         try {
             boolean wasWaiting = Runtime.getRuntime().removeShutdownHook(hook);
             finished.complete(null);
-            UNFINISHED.remove(finished);
+            UNFINISHED.remove(this);
             return wasWaiting;
         } catch (IllegalStateException exiting) {
             return false;
