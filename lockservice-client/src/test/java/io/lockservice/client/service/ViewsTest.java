@@ -110,10 +110,10 @@ class ViewsTest extends ServiceFixture {
                 name,
                 4,
                 (shard, hold) -> found.add(other.read(name + "-saved/" + shard).isPresent()));
-        assertTrue(found.take() && found.take());
+        assertEquals(List.of(true, true), List.of(found.take(), found.take()));
         assertEquals(2, first.owned().size());
         client.close();
-        assertTrue(found.take() && found.take());
+        assertEquals(List.of(true, true), List.of(found.take(), found.take()));
         second.setWeight(0).get();
         assertEquals(Map.of(), second.owned());
     }
