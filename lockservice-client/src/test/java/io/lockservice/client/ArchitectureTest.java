@@ -33,7 +33,6 @@ class ArchitectureTest {
     private static final String[] ADAPTERS = {
         "..client.shedlock..",
         "..client.metrics..",
-        "..client.fencing..",
         "..client.spring..",
         "..client.springcloud..",
         "..client.stork..",
@@ -62,9 +61,6 @@ class ArchitectureTest {
     static final ArchRule NO_OTHER_PACKAGE_USES_AN_ADAPTER = noClasses()
             .that()
             .resideOutsideOfPackages(ADAPTERS)
-            // It uses only the guard, which needs no optional library.
-            .and()
-            .doNotHaveSimpleName("ClientFence")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(ADAPTERS);
@@ -73,9 +69,6 @@ class ArchitectureTest {
     static final ArchRule THE_CLIENT_NEEDS_FEW_LIBRARIES = classes()
             .that()
             .resideOutsideOfPackages(ADAPTERS)
-            // It uses only the guard, which needs no optional library.
-            .and()
-            .doNotHaveSimpleName("ClientFence")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(

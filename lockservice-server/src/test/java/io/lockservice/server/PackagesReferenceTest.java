@@ -53,9 +53,9 @@ final class PackagesReferenceTest {
                 new Layer("The command line", "cli"),
                 new Layer(
                         "Adapters and test support",
-                        "shedlock|metrics|fencing|spring|springcloud|stork|grpc|vertx|testkit|certs"),
+                        "shedlock|metrics|spring|springcloud|stork|grpc|vertx|testkit|certs"),
                 new Layer("The implementation of LockService", "service"),
-                new Layer("Recipes", "election|coordination|registry|threadlock|shard"),
+                new Layer("Recipes", "election|coordination|registry|threadlock|shard|fencing"),
                 new Layer("Locks and files", "lock|node|txn|watch|history"),
                 new Layer("Client and sessions", "|engine|calls|time|internal"),
                 new Layer("Transport and basics", "transport|protocol|credentials|observe|json|internal\\.log"));
