@@ -82,6 +82,7 @@ class ArchitectureTest {
                     "com.github.difflib..",
                     "org.bouncycastle..",
                     "javax.security.auth.x500..",
+                    "com.sun.net.httpserver..",
                     "io.lockservice",
                     "io.lockservice.spi",
                     "io.lockservice.credentials..",
