@@ -202,8 +202,11 @@ final class Network implements Transport {
         private void judge(Response response, boolean isHeard) {
             String code =
                     response.succeeded() ? "" : response.json().path("code").asText();
-            wasTurnedAway =
-                    ProblemCode.ofLabel(code).filter(ProblemCode::isBeforeLog).isPresent();
+            // While a client caches, the leader also checks permissions before the log.
+            wasTurnedAway = ProblemCode.ofLabel(code)
+                    .filter(each ->
+                            each.isBeforeLog() || (each == ProblemCode.PERMISSION_DENIED && world.cell.isAnyCaching()))
+                    .isPresent();
             world.story.tell(
                     "cell", who + label + " " + response.status() + " " + code + (isHeard ? "" : " (unheard)"));
             String key = call.headers().getOrDefault("Idempotency-Key", "");

@@ -142,6 +142,10 @@ public final class Cell {
         return running != null && running.process().serves() && !state().isAnyCaching();
     }
 
+    public boolean isAnyCaching() {
+        return state().isAnyCaching();
+    }
+
     /** Sends a request of an operator. The future fails if the cell is down. */
     public Future<Reply> operate(Request request) {
         return operate(asOperator(request));
