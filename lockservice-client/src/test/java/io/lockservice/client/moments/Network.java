@@ -20,9 +20,11 @@ import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
@@ -47,6 +49,12 @@ final class Network implements Transport {
 
     /** In a channel no proxy can repeat a request, and the client relies on that. */
     private final boolean isChannel;
+
+    /**
+     * For each key, the last call that the leader has denied without storing that. Earlier attempts get lost, because they could still run.
+     * That limit is in docs/reference/errors.md.
+     */
+    private final Map<String, Long> deniedBeforeLog = new HashMap<>();
 
     private final Set<Promise<Response>> open = new LinkedHashSet<>();
     private final Queue<Runnable> atNextCall = new ArrayDeque<>();
@@ -113,7 +121,8 @@ final class Network implements Transport {
     private final class Trip {
         private final Call call;
         private final @Nullable Kind kind;
-        private final String label = "#" + ++calls;
+        private final long number = ++calls;
+        private final String label = "#" + number;
         private final Promise<Response> result = Promise.promise();
         private final Queue<Runnable> replies = new ArrayDeque<>();
 
@@ -159,7 +168,8 @@ final class Network implements Transport {
         }
 
         private void arrive(boolean isHeard) {
-            if (wasTurnedAway) {
+            String key = call.headers().getOrDefault("Idempotency-Key", "");
+            if (wasTurnedAway || number <= deniedBeforeLog.getOrDefault(key, 0L)) {
                 return;
             }
             boolean isAwaited = !result.future().isComplete();
@@ -202,14 +212,14 @@ final class Network implements Transport {
         private void judge(Response response, boolean isHeard) {
             String code =
                     response.succeeded() ? "" : response.json().path("code").asText();
-            // While a client caches, the leader also checks permissions before the log.
-            wasTurnedAway = ProblemCode.ofLabel(code)
-                    .filter(each ->
-                            each.isBeforeLog() || (each == ProblemCode.PERMISSION_DENIED && world.cell.isAnyCaching()))
-                    .isPresent();
+            wasTurnedAway =
+                    ProblemCode.ofLabel(code).filter(ProblemCode::isBeforeLog).isPresent();
             world.story.tell(
                     "cell", who + label + " " + response.status() + " " + code + (isHeard ? "" : " (unheard)"));
             String key = call.headers().getOrDefault("Idempotency-Key", "");
+            if (!key.isEmpty() && code.equals(ProblemCode.PERMISSION_DENIED.label()) && world.cell.isAnyCaching()) {
+                deniedBeforeLog.put(key, number);
+            }
             boolean isGivenUp = code.equals(ProblemCode.IDEMPOTENCY_MISMATCH.label())
                     && transactionKeys.contains(key)
                     && releaseKeys.contains(key);
