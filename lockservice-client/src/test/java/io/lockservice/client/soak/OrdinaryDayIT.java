@@ -3,9 +3,11 @@ package io.lockservice.client.soak;
 import static io.lockservice.process.Capability.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.junit.Terminal;
 import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import io.lockservice.process.Release;
+import java.io.BufferedReader;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +36,8 @@ class OrdinaryDayIT {
                 List.of("-XX:+UseSerialGC", "-Xmn100m"));
         command.addAll(List.of(System.getProperty("day.quietSeconds", "150"), System.getProperty("day.release", "")));
         Process day = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try {
-            day.getInputStream().transferTo(System.out);
+        try (BufferedReader output = day.inputReader()) {
+            output.lines().forEach(Terminal::println);
             assertEquals(0, day.waitFor(), "the day has failed; see its output");
         } finally {
             day.destroyForcibly();
