@@ -137,7 +137,7 @@ final class ClientHold implements Hold, Resource {
         return gone.future();
     }
 
-    /** Completes on the loop when the program has closed this hold. */
+    /** Completes on the loop when the program has closed this hold, if it is reentrant. */
     Future<Void> closed() {
         return closed.future();
     }
@@ -327,7 +327,9 @@ final class ClientHold implements Hold, Resource {
         boolean wasOpen = !isClosed;
         isClosed = true;
         over.countDown();
-        calls.loop.execute(closed::tryComplete);
+        if (kind.isReentrant()) {
+            calls.loop.execute(closed::tryComplete);
+        }
         return wasOpen;
     }
 
