@@ -29,7 +29,7 @@ final class ClientShards implements Shards, Resource {
     private final LockKind kind;
     private final ShardOwnership member;
 
-    /** From then on, nobody would hear of a refusal. Confined to the loop. */
+    /** Whether {@code ownShards} has returned, so that it can no longer throw a refusal. Confined to the loop. */
     private boolean hasReturned;
 
     /** Begins to join, on the loop. */

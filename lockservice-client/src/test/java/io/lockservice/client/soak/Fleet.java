@@ -32,7 +32,7 @@ final class Fleet implements AutoCloseable {
     private static final List<String> TEAMS =
             IntStream.range(0, 10).mapToObj(each -> "team-" + each).toList();
 
-    /** One in so many programs uses the Java client. The number is prime, so that they are in all teams. */
+    /** A program uses the Java client if its number is a multiple of this prime, which gives each team one. */
     private static final int JAVA_EVERY = 101;
 
     private final SoakCell cell;

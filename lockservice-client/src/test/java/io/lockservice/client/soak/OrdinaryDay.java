@@ -24,7 +24,7 @@ final class OrdinaryDay {
     private static final int CHILDREN = 200;
     private static final int LOCKS = 100;
 
-    /** A deployment replaces so many programs at a time. */
+    /** The number of programs that a deployment replaces at a time. */
     private static final int WAVE = 100;
 
     private static final Duration PACE = Duration.ofMillis(100);
