@@ -29,7 +29,7 @@ public interface WriteOption {
 
     /**
      * Creates a file that the cell deletes when this client is closed or its lease expires. The write fails if the file already exists, so
-     * omit this option when you update the file. It also fails for the name of a lock, and is not valid for {@link LockService#delete}.
+     * omit this option when you update the file. It is not valid for {@link LockService#delete}.
      *
      * <p>If the lease expires, the client neither tells you that the file is gone nor recreates it. For an entry that is restored
      * automatically, {@linkplain LockService#register register} a service instance instead.

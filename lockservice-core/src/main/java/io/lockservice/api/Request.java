@@ -313,7 +313,7 @@ public sealed interface Request {
      * @param content its new content
      * @param condition what must be true of the file
      * @param parents whether to create missing directories above it
-     * @param ephemeral whether a new file is removed with the call's session
+     * @param ephemeral whether the file is removed with the call's session, unless it is permanent already
      */
     record WriteFile(Name name, Content content, Condition condition, boolean parents, boolean ephemeral)
             implements Write, OfNode {}

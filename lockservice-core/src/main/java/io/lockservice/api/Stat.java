@@ -122,11 +122,11 @@ public record Stat(
     }
 
     /**
-     * Whether this is the empty file that the cell creates for a lock: nobody has written it, and it goes when nobody uses it. An ephemeral
-     * file that was created empty looks the same if it outlasts its session.
+     * Whether this file exists only for a lock, and goes when nobody uses that. It is empty, or has the number of a semaphore's permits. An
+     * empty ephemeral file looks the same if it outlasts its session.
      */
     public boolean onlyLocked() {
-        return kind == NodeKind.FILE && ephemeral && owner == null && contentGeneration == 1 && length == 0;
+        return kind == NodeKind.FILE && ephemeral && owner == null && (length == 0 || name.endsWith("/permits"));
     }
 
     /** Returns a copy of this stat under another name. */

@@ -47,12 +47,14 @@ import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.NodeObserver;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.SessionResources;
 import io.lockservice.cell.table.Table;
 import io.lockservice.cell.write.Execution;
 import io.lockservice.cell.write.NodeWrites;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.request.Action;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.request.Operation;
 import io.lockservice.request.Right;
 import io.lockservice.wire.Feature;
@@ -351,6 +353,24 @@ public final class StateMachine {
     /** The living session with this id, or null. */
     public @Nullable Session session(String id) {
         return state.sessions().find(id);
+    }
+
+    /** The lease that keep-alives give a session now. An {@link ImplicitSession} has a short one until it has its lock or instance. */
+    public long leaseMsOf(Session session) {
+        if (!ImplicitSession.is(session.id())) {
+            return session.leaseMs();
+        }
+        SessionResources has = state.sessions().of(session.id());
+        return has.held().isEmpty() && has.ephemerals().isEmpty()
+                ? ImplicitSession.waitingLeaseMs(session.leaseMs())
+                : session.leaseMs();
+    }
+
+    /** Whether the request would only join an {@link ImplicitSession} that lives. */
+    public boolean joinsSession(Request request) {
+        return request instanceof Request.OpenSession open
+                && ImplicitSession.is(open.session())
+                && state.sessions().joinedBy(open.session()) != null;
     }
 
     /** All living sessions, ordered by id. This is a view: do not keep it across calls of {@link #apply}. */

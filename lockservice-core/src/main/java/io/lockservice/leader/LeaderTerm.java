@@ -37,6 +37,8 @@ import io.lockservice.leader.step.DutyHost;
 import io.lockservice.leader.step.Proposals;
 import io.lockservice.leader.step.ReadIndex;
 import io.lockservice.leader.step.StepBudget;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.request.RequestKind;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
@@ -318,7 +320,7 @@ public final class LeaderTerm {
     private void follow(Applied applied, long nowNanos) {
         if (applied.opened() != null) {
             Session session = Check.present(state.session(applied.opened()), "a session that was just opened lives");
-            leases.open(session.id(), session.leaseMs(), nowNanos);
+            leases.open(session.id(), state.leaseMsOf(session), nowNanos);
         }
         if (applied.closing() != null) {
             leases.close(applied.closing().session(), applied.closing().afterMs(), nowNanos);
@@ -329,6 +331,7 @@ public final class LeaderTerm {
             acknowledgements.ended(session);
         }
         for (Grant grant : applied.grants()) {
+            expiry.served(grant.session(), nowNanos);
             lockWaits.granted(grant, leases.remainingMs(grant.session(), nowNanos));
         }
         applied.withdrawn().forEach(lockWaits::lost);
@@ -343,6 +346,10 @@ public final class LeaderTerm {
     /** Answers a write, or makes it wait if it got an entry in a lock's queue. */
     private void applied(Command.Client client, @Nullable Reply reply, long nowNanos) {
         PendingCall write = writes.onWriteApplied(CallKey.of(client.requestId()), reply);
+        if (ImplicitSession.is(client.call().session())
+                && Footprint.of(client.call().request()).any(each -> each.request() instanceof Request.Register)) {
+            expiry.served(client.call().session(), nowNanos);
+        }
         if (reply instanceof Reply.Queued && write == null) {
             orphans.queued(client.call(), nowNanos);
         } else if (reply != null && write != null && !(reply instanceof Reply.Queued && lockWaits.park(write))) {

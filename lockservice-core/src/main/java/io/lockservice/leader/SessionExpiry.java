@@ -8,11 +8,13 @@ import io.lockservice.leader.chunk.ChunkScheduler;
 import io.lockservice.leader.session.Leases;
 import io.lockservice.leader.step.Duty;
 import io.lockservice.leader.step.StepBudget;
+import io.lockservice.request.ImplicitSession;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the session leases of a new leader, and ends sessions whose leases have run out. */
 final class SessionExpiry implements Duty {
@@ -63,10 +65,18 @@ final class SessionExpiry implements Duty {
 
     /** Gives a session of an earlier leader a full lease, or what that leader has noted as left. */
     void takeOver(Session session) {
-        leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, startNanos), startNanos);
+        leases.open(session.id(), state.leaseMsOf(session), firstLeaseMs(session, startNanos), startNanos);
         leases.noted(session.id(), session.leaseLeftMs());
         if (session.isClosing()) {
             leases.close(session.id(), session.closeAfterMs(), startNanos);
+        }
+    }
+
+    /** Gives an implicit session its whole lease, when it gets its lock or instance. */
+    void served(@Nullable String id, long nowNanos) {
+        Session session = id != null && ImplicitSession.is(id) ? state.session(id) : null;
+        if (session != null) {
+            leases.lengthen(session.id(), state.leaseMsOf(session), nowNanos);
         }
     }
 
@@ -87,7 +97,7 @@ final class SessionExpiry implements Duty {
         if (session.leaseLeftMs() > 0) {
             return session.leaseLeftMs();
         }
-        long leaseMs = session.leaseMs();
+        long leaseMs = state.leaseMsOf(session);
         if (state.areLeasesStretched()) {
             leaseMs = Math.max(leaseMs, Math.min(LONGEST_MS, leaseMs * MOST_TIMES));
             stretchedUntilNanos = Math.max(stretchedUntilNanos, nowNanos + leaseMs * 1_000_000);

@@ -310,7 +310,9 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             newest = Feature.LARGE_ZNODES;
         }
         for (Operation each : operations) {
-            Feature needed = each.kind().feature();
+            Feature needed = each.does(Action.OPEN_SESSION) && ImplicitSession.is(each.session())
+                    ? Feature.IMPLICIT_SESSIONS
+                    : each.kind().feature();
             newest = needed != null && (newest == null || needed.version() > newest.version()) ? needed : newest;
         }
         return newest;

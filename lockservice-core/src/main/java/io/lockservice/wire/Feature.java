@@ -137,6 +137,12 @@ public enum Feature {
     /** A follower asks the leader for its position, and then answers reads from its own state. */
     FOLLOWER_READS(10),
 
+    /** The cell opens a session for one lock or instance, and ends it with that. */
+    IMPLICIT_SESSIONS(10, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /** After an ephemeral write, the ephemeral file of another session belongs to the writer. */
+    EPHEMERAL_TAKEOVER(10, Feature.NO_RULES, Start.AFTER_FINISH),
+
     /** A call can ask for the files view, in which a node that exists only for locks is missing. */
     FILES_VIEW(10, Feature.NO_RULES, Start.AFTER_FINISH);
 

@@ -26,6 +26,7 @@ import io.lockservice.wire.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the files view, a name that was only locked is missing. */
@@ -120,17 +121,31 @@ final class FilesViewTest {
         }
     }
 
-    @Test
-    void aFormerHoldersEphemeralWriteCannotEndTheNextHoldersLock() {
-        lock("a");
-        assertFailed(ProblemCode.GENERATION_MISMATCH, ask(A, create("a", true)));
-        assertInstanceOf(
-                Reply.Written.class,
-                ask(A, new Request.WriteFile(name("a"), content("address"), Condition.NONE, true, true)));
-        teams.may(A, new Request.Release(name("a")));
-        teams.may(B, TestCell.acquire("a", LockMode.EXCLUSIVE, 0));
+    @ParameterizedTest
+    @CsvSource({"a, true", "a, false", "a/b, true", "a/b, false"})
+    void anEphemeralFileGoesWithItsSessionAndLeavesTheLocks(String locked, boolean isLockedFirst) {
+        if (isLockedFirst) {
+            lock(locked);
+        }
+        Request address = new Request.WriteFile(name("a"), content("address"), IF_MISSING, true, true);
+        assertInstanceOf(Reply.Written.class, ask(B, address));
+        Sequencer held = lock(locked);
+        assertFailed(ProblemCode.GENERATION_MISMATCH, ask(A, address));
+
+        teams.cell.expire(Teams.session(B));
+        assertNull(teams.cell.whyInvalid(held));
+        assertFailed(ProblemCode.NO_SUCH_NODE, ask(A, new Request.ReadFile(name("a"))));
+        assertInstanceOf(Reply.Written.class, ask(A, address));
         teams.cell.expire(Teams.session(A));
-        assertTrue(teams.cell.exists("a"));
+        assertFalse(teams.cell.exists("a"));
+    }
+
+    @Test
+    void aSemaphoreIsMissingToo() {
+        lock("export/slots/0");
+        lock("export/permits");
+        teams.may(A, new Request.WriteFile(name("export/permits"), content("3"), Condition.NONE, false, true));
+        assertEquals(List.of("acl"), list(""));
     }
 
     @Test

@@ -61,7 +61,8 @@ final class StateInvariants {
             Node parent = state.namespace().find(above);
             assertNotNull(parent, () -> "no directory above " + node.name());
             assertTrue(
-                    parent.isDirectory() || parent.owner() == null, () -> "a file with an owner above " + node.name());
+                    parent.isDirectory() || parent.owner() == null || parent.stay() == Node.Stay.EPHEMERAL_CONTENT,
+                    () -> "a file with an owner above " + node.name());
             assertTrue(
                     parent.stay() != Node.Stay.FOR_LOCKS || isForLocks(node),
                     () -> "it would go with the locks beside it: " + node.name());

@@ -19,6 +19,7 @@ import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Observer;
@@ -29,7 +30,9 @@ import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -43,6 +46,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
 
     private final Coverage coverage = new Coverage();
     private final EnumSet<Feature> features = EnumSet.noneOf(Feature.class);
+    private final Map<String, String> owners = new HashMap<>();
     private final Marks marks;
     private boolean isClosed;
     private boolean isFinished;
@@ -167,6 +171,17 @@ final class Drawn implements Observer, ChosenLog.Reader {
                 "a member may go back to a version that cannot read %s",
                 call);
         use(Feature.FILES_VIEW, call.filesView() && applied.reply() instanceof Reply.Written);
+        use(
+                Feature.IMPLICIT_SESSIONS,
+                ImplicitSession.is(call.session()) && !applied.ended().isEmpty());
+        if (applied.reply() instanceof Reply.Written written && written.stat().owner() != null) {
+            String before = owners.put(written.stat().name(), written.stat().owner());
+            use(
+                    Feature.EPHEMERAL_TAKEOVER,
+                    !written.created()
+                            && before != null
+                            && !before.equals(written.stat().owner()));
+        }
         use(Feature.RAISED_COUNTS, request instanceof Request.RaiseCounts);
         use(
                 Feature.HISTORY_NOTES,

@@ -201,6 +201,9 @@ public final class Simulation {
         if (followersRead && Math.abs(seed) % 5 == 3 && !plan.isForgetful()) {
             clients.addFleet(forPlan);
         }
+        if (followersRead && Math.abs(seed) % 11 == 4 && !plan.isForgetful()) {
+            clients.addScripts(forPlan);
+        }
         hasCopies = keepsCopies || plan.crowd().caches() > 0;
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {

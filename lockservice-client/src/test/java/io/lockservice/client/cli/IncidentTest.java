@@ -144,14 +144,13 @@ class IncidentTest {
                 () -> get(left, Paths.CELL + "?consistency=stale")
                         .path("leader")
                         .isNull());
-        assertTrue(get(left, Paths.LOCKS, "Lockservice-Timeout-Ms", "1")
+        assertTrue(get(left, Paths.LOCKS).path("detail").asText().contains("consistency=stale"));
+        // The clients send this header, and have no stale reads.
+        assertFalse(get(left, Paths.LOCKS, "Lockservice-Timeout-Ms", "1")
                 .path("detail")
                 .asText()
                 .contains("consistency=stale"));
-        assertFalse(get(left, Paths.ACL_RULES, "Lockservice-Timeout-Ms", "1")
-                .path("detail")
-                .asText()
-                .contains("stale"));
+        assertFalse(get(left, Paths.ACL_RULES).path("detail").asText().contains("stale"));
 
         Ran status = Ran.of(url, "", "status", "--timeout", "4");
         assertEquals(3, status.status());

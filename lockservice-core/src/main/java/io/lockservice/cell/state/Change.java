@@ -13,6 +13,7 @@ import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ public final class Change {
 
     private final List<Lock.Ended> endedAndGone = new ArrayList<>();
     private long reached;
+    private Set<String> maybeUnused = Set.of();
     private Set<Long> awaited = Set.of();
     private final List<Told> told = new ArrayList<>();
     private boolean visible;
@@ -131,6 +133,9 @@ public final class Change {
     /** Adds an event, which makes the change visible. Its stat shows the node after the whole command. */
     public void event(Event.Type type, @Nullable Name name, @Nullable String session, long token) {
         add(type, name, session, token, author);
+        if (type == Event.Type.LOCK_RELEASED) {
+            mayBeUnused(session);
+        }
     }
 
     /** Adds the event of a grant. A waiter gets the lock because it has asked, not because of the session that has released it. */
@@ -214,6 +219,7 @@ public final class Change {
             noteRemovedAcl(name, readAcl);
         }
         noteRemoved(name, node.instance(), node.instance());
+        mayBeUnused(node.owner());
         visible = true;
         happened.add(new Happened(
                 Event.Type.NODE_DELETED,
@@ -288,6 +294,7 @@ public final class Change {
     void withdrawn(Applied.Place place) {
         visible = true;
         withdrawn.add(place);
+        mayBeUnused(place.session());
         endWait(place.ticket(), new Reply.Failed(place.problem()));
     }
 
@@ -351,6 +358,7 @@ public final class Change {
         reached = Math.max(reached, part.reached);
         part.awaited.forEach(this::await);
         told.addAll(part.told);
+        part.maybeUnused.forEach(this::mayBeUnused);
     }
 
     public void turn(long next) {
@@ -380,6 +388,20 @@ public final class Change {
     public void ended(String session) {
         visible = true;
         ended.add(session);
+    }
+
+    /** Notes a session that may have nothing left, if it is an {@link ImplicitSession}. */
+    public void mayBeUnused(@Nullable String session) {
+        if (session != null && ImplicitSession.is(session)) {
+            if (maybeUnused.isEmpty()) {
+                maybeUnused = new LinkedHashSet<>();
+            }
+            maybeUnused.add(session);
+        }
+    }
+
+    public Set<String> maybeUnused() {
+        return maybeUnused;
     }
 
     /** The replies to ended waits, by the ticket of their queue entry. */

@@ -636,7 +636,7 @@ public final class State {
         Node nearest = above == null ? null : namespace.at(above);
         boolean hasRoom = nearest != null
                 && !nearest.isDirectory()
-                && nearest.owner() == null
+                && (nearest.owner() == null || nearest.stay() == Node.Stay.EPHEMERAL_CONTENT)
                 && Feature.ACTORS.isIn(change.rules());
         return hasRoom ? null : whyNoParents(name, true);
     }

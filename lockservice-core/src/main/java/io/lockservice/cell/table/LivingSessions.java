@@ -2,6 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.SessionOwner;
 import io.lockservice.check.Check;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.wire.Hash64;
 import java.util.Collection;
 import java.util.Collections;
@@ -29,6 +30,21 @@ public final class LivingSessions implements Table {
     @Nullable
     public Session find(String id) {
         return sessions.get(id);
+    }
+
+    /** The living session that a request to open {@code id} gets: that one, or an {@link ImplicitSession} with the same key. */
+    public @Nullable Session joinedBy(String id) {
+        if (!ImplicitSession.is(id)) {
+            return find(id);
+        }
+        String prefix = ImplicitSession.prefixOf(id);
+        for (Session each :
+                sessions.subMap(prefix, prefix + Character.MAX_VALUE).values()) {
+            if (SessionOwner.isSame(each.id(), id)) {
+                return each;
+            }
+        }
+        return null;
     }
 
     public boolean isAlive(String id) {

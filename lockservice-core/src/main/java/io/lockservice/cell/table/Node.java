@@ -73,7 +73,13 @@ public record Node(
          * A directory that was created for a lock below it: when it has no children, nobody has it open and its lock is not in
          * use.
          */
-        FOR_LOCKS(2);
+        FOR_LOCKS(2),
+
+        /**
+         * An ephemeral file that was created in the files view, or had no owner before. If it is in use at the end of its owner's session, only its content goes.
+         * So that end takes no lock from another session.
+         */
+        EPHEMERAL_CONTENT(3);
 
         private final int number;
 
@@ -150,7 +156,15 @@ public record Node(
 
     /** The same node without its owner, whose session ended while the node was still in use. */
     public Node orphaned() {
-        return withoutOwner(stay);
+        return withoutOwner(Stay.EPHEMERAL);
+    }
+
+    /** The same ephemeral file with another owner. */
+    public Node ownedBy(String session, Stay changed) {
+        Draft draft = new Draft(this);
+        draft.stay = changed;
+        draft.owner = session;
+        return draft.toNode();
     }
 
     /** The file that this directory, which exists only for locks, would be if its own lock had been acquired first. */
@@ -160,11 +174,11 @@ public record Node(
         draft.stay = Stay.EPHEMERAL;
         draft.owner = null;
         draft.setContent(Content.EMPTY);
-        draft.contentGeneration = 1;
+        draft.contentGeneration = Math.max(1, contentGeneration);
         return draft.toNode();
     }
 
-    /** Whether the cell has created this node for a lock on it or below it, and nobody has written it. */
+    /** Whether this node exists only for a lock on it or below it. */
     public boolean isForLocks() {
         return stay == Stay.FOR_LOCKS || (ephemeral() && stat().onlyLocked());
     }
@@ -173,6 +187,7 @@ public record Node(
     public Node asDirectory(long revision) {
         Draft draft = new Draft(permanent());
         draft.kind = NodeKind.DIRECTORY;
+        draft.content = Content.EMPTY;
         draft.checksum = 0;
         draft.contentGeneration = 0;
         draft.modifiedRevision = isDirectory() ? modifiedRevision : revision;

@@ -25,6 +25,10 @@ public record SessionResources(TreeSet<Name> held, TreeSet<Name> waiting, TreeSe
         return List.of(held, waiting, ephemerals);
     }
 
+    public boolean isEmpty() {
+        return held.isEmpty() && waiting.isEmpty() && ephemerals.isEmpty();
+    }
+
     public boolean has(Name name) {
         return held.contains(name) || waiting.contains(name) || ephemerals.contains(name);
     }

@@ -132,8 +132,13 @@ public final class Execution {
         } else if (!(command instanceof Command.CompareDigest)) {
             throw new InvariantViolation(Check.noCaseFor(command));
         }
-        dedup.learn(change);
+        settle(change);
         return null;
+    }
+
+    private void settle(Change change) {
+        sessions.endUnused(change);
+        dedup.learn(change);
     }
 
     /** While events are left to deliver, a chunk does only that. Otherwise they would pile up. */
@@ -188,7 +193,7 @@ public final class Execution {
         Command.Client command = tree.command();
         Reply reply = trees.advance(tree, change);
         acls.endRevokedWaits(change);
-        dedup.learn(change);
+        settle(change);
         if (reply != null && dedup.of(command.call()) == null) {
             dedup.remember(command.call(), reply, change);
         }
@@ -206,6 +211,7 @@ public final class Execution {
         }
         if (call.session() != null) {
             sessions.notePrincipal(call.session(), change);
+            change.mayBeUnused(call.session());
         }
         Reply admitted = admit(call, change);
         long ticket = admitted instanceof Reply.Queued ? dedup.placeOf(call).ticket() : 0;
@@ -213,7 +219,7 @@ public final class Execution {
         acls.endRevokedWaits(change);
         // That may have ended the wait which this call has just begun.
         Reply reply = ticket == 0 ? admitted : change.endedWaits().getOrDefault(ticket, admitted);
-        dedup.learn(change);
+        settle(change);
         if (!change.leavesTree()) {
             dedup.remember(call, reply, change);
         }
@@ -241,7 +247,8 @@ public final class Execution {
         if (call.session() != null && !state.sessions().isAlive(call.session())) {
             return new Reply.Failed(Problem.sessionExpired(call.session()));
         }
-        Problem refusal = refusal(call);
+        Problem misuse = sessions.misuse(call.request(), call.session());
+        Problem refusal = misuse == null ? refusal(call) : misuse;
         if (refusal != null) {
             return new Reply.Failed(refusal);
         }

@@ -36,7 +36,7 @@ public final class NodeWrites {
         this.sizes = sizes;
     }
 
-    /** {@code session} owns the file if the request creates an ephemeral one. */
+    /** {@code session} owns the file if the request creates an ephemeral one, or takes one over. */
     Reply writeFile(Request.WriteFile request, @Nullable String session, Change change) {
         Name name = request.name();
         Node found = state.namespace().find(name);
@@ -52,7 +52,9 @@ public final class NodeWrites {
         if (obstacle != null) {
             return failed(obstacle);
         }
-        if (node != null) {
+        if (node != null && session != null && request.ephemeral() && isTakenOver(node, session)) {
+            return takeOver(node, session, request.content(), change);
+        } else if (node != null) {
             boolean stays = !request.ephemeral()
                     && node.owner() == null
                     && (isForLocks || Feature.CONTENT_STAYS.isIn(change.rules()))
@@ -66,6 +68,33 @@ public final class NodeWrites {
         return made(name, instance -> Node.file(name, owner, request.content(), instance), change);
     }
 
+    /** Whether the file would go with another session, or with a handle. A file that its lock keeps stays with that lock. */
+    private boolean isTakenOver(Node file, String session) {
+        boolean isOfOthers = file.owner() == null
+                ? file.ephemeral() && !file.lock().isInUse() && file.childCount() == 0
+                : !session.equals(file.owner());
+        return isOfOthers && state.has(Feature.EPHEMERAL_TAKEOVER);
+    }
+
+    /** A restarted program writes its file again, which must not vanish with its old session. Anybody may use an anonymous session. */
+    private Reply takeOver(Node file, String session, Content content, Change change) {
+        String former = file.owner();
+        if (former != null && SessionOwner.isOwned(former) && !SessionOwner.isSame(former, session)) {
+            return failed(new Problem(
+                    ProblemCode.NODE_EXISTS,
+                    "'" + file.name()
+                            + "' is the ephemeral file of another principal; choose another name, or write it without ephemeral",
+                    new Problem.Owned(former)));
+        } else if (former != null) {
+            state.sessions().of(former).ephemerals().remove(file.name());
+            change.mayBeUnused(former);
+        }
+        state.keep(Check.present(file.name().parent(), "a file is in a directory"), change);
+        state.sessions().of(session).ephemerals().add(file.name());
+        return rewritten(
+                file.ownedBy(session, former == null ? Node.Stay.EPHEMERAL_CONTENT : file.stay()), content, change);
+    }
+
     /**
      * Writes a file that is missing in the {@link io.lockservice.cell.state.FilesView}. The nodes of locks at and above its name change in
      * place, so that their holders and waiters notice nothing.
@@ -77,9 +106,6 @@ public final class NodeWrites {
         if (locked == null) {
             obstacle =
                     state.whyNoParents(name, request.parents(), above -> above.takesChildren() || above.isForLocks());
-        } else if (request.ephemeral()) {
-            // No session may own a lock's node: its end would take the lock from a later holder.
-            return writeFile(request, session, change);
         }
         if (obstacle == null) {
             obstacle = mismatch(request.condition(), name, null);
@@ -90,10 +116,16 @@ public final class NodeWrites {
         keepAsDirectories(name.parent(), change);
         String owner = request.ephemeral() ? session : null;
         if (locked == null) {
-            return made(name, instance -> Node.file(name, owner, request.content(), instance), change);
+            return made(name, instance -> inView(Node.file(name, null, request.content(), instance), owner), change);
+        } else if (owner != null) {
+            state.sessions().of(owner).ephemerals().add(name);
         }
-        Node file = locked.asLockFile().permanent();
+        Node file = inView(locked.asLockFile(), owner);
         return new Reply.Written(rewritten(file, request.content(), change).stat(), true);
+    }
+
+    private static Node inView(Node file, @Nullable String owner) {
+        return owner == null ? file.permanent() : file.ownedBy(owner, Node.Stay.EPHEMERAL_CONTENT);
     }
 
     /** Turns the nodes of locks into permanent directories, from {@code lowest} up to the first other node. */

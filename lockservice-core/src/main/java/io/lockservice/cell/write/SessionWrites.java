@@ -1,8 +1,10 @@
 package io.lockservice.cell.write;
 
+import io.lockservice.api.Content;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
@@ -17,6 +19,8 @@ import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.SessionResources;
 import io.lockservice.check.Check;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,13 +41,18 @@ final class SessionWrites {
     }
 
     Reply open(Request.OpenSession request, Change change) {
-        Session session = state.sessions().find(request.session());
+        Session session = state.sessions().joinedBy(request.session());
         if (session == null) {
             session = new Session(
                     request.session(), request.client(), request.leaseMs(), request.metadata(), 0, request.caches());
             state.sessions().put(session);
             notePrincipal(session.id(), change);
             change.opened(session.id());
+        } else if (ImplicitSession.is(session.id())
+                && (session.leaseMs() != request.leaseMs() || !session.client().equals(request.client()))) {
+            return new Reply.Failed(new Problem(
+                    ProblemCode.IDEMPOTENCY_MISMATCH,
+                    "the key is in use with another leaseMs or client; use a new key"));
         }
         return new Reply.SessionOpened(session.id(), session.client(), session.leaseMs(), session.leaseMs());
     }
@@ -85,6 +94,44 @@ final class SessionWrites {
             end(List.of(session), change, closed -> false);
         }
         return new Reply.Done();
+    }
+
+    /** Ends the implicit sessions that the command has left with nothing. That changes no node. */
+    void endUnused(Change change) {
+        for (String id : change.maybeUnused()) {
+            Session session = state.sessions().find(id);
+            if (session != null && state.sessions().of(id).isEmpty()) {
+                end(List.of(session), change, unused -> false);
+            }
+        }
+    }
+
+    /**
+     * Refuses a write that would give an implicit session more than its lock, because a keep-alive must fail once the lock is lost. Null for
+     * other writes.
+     */
+    @Nullable
+    Problem misuse(Request request, @Nullable String id) {
+        if (id == null || !ImplicitSession.is(id)) {
+            return null;
+        }
+        SessionResources has = state.sessions().of(id);
+        boolean fits = request instanceof Request.Acquire acquire
+                ? has.isEmpty() || has.hasOrAwaitsLock(acquire.name())
+                : !Footprint.of(request).any(each -> addsMore(each.request(), has));
+        return fits
+                ? null
+                : Problem.badField(
+                        "header:Lockservice-Session",
+                        "this session came with leaseMs, and has only that one lock or instance; for more, open one with POST /v1/sessions");
+    }
+
+    private static boolean addsMore(Request operation, SessionResources has) {
+        return operation instanceof Request.Register
+                ? !has.held().isEmpty() || !has.waiting().isEmpty()
+                : operation instanceof Request.Write write
+                        && write.needsSession()
+                        && !(write instanceof Request.Release);
     }
 
     /** A session may have begun to close since the leader took the note of its lease. The close then decides when it ends. */
@@ -218,7 +265,10 @@ final class SessionWrites {
     private void removeEphemerals(NavigableSet<Name> names, Change change) {
         for (Name name : names.descendingSet()) {
             Node node = state.namespace().find(name);
-            if (node != null && stays(node)) {
+            if (node != null && stays(node) && node.stay() == Node.Stay.EPHEMERAL_CONTENT) {
+                state.namespace().put(node.orphaned().withContent(Content.EMPTY, change.revision(), node.stamp()));
+                change.event(Event.Type.CONTENT_CHANGED, name, null, 0);
+            } else if (node != null && stays(node)) {
                 state.namespace().put(node.orphaned());
             } else if (node != null) {
                 state.remove(node, change);
@@ -227,7 +277,10 @@ final class SessionWrites {
     }
 
     private boolean stays(Node node) {
-        return node.childCount() > 0 || isDelayedFile(node) || isKeptOpen(node);
+        return node.childCount() > 0
+                || isDelayedFile(node)
+                || isKeptOpen(node)
+                || (node.stay() == Node.Stay.EPHEMERAL_CONTENT && node.lock().isInUse());
     }
 
     private boolean isKeptOpen(Node node) {

@@ -99,7 +99,10 @@ public final class WriteAdmission {
         for (Limit limit : checked) {
             Problem refused = limit.refusal(write);
             if (refused != null) {
-                return state.isRepeat(write.requestId(), write.call()) ? null : refused;
+                return state.isRepeat(write.requestId(), write.call())
+                                || state.joinsSession(write.call().request())
+                        ? null
+                        : refused;
             }
         }
         return null;

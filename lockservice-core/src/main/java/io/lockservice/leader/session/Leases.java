@@ -72,6 +72,16 @@ public final class Leases {
         deadlines.put(session, counted(nowNanos) + leftMillis * 1_000_000);
     }
 
+    /** Makes the lease of a session at least this long, and renews it. */
+    public void lengthen(String session, long leaseMillis, long nowNanos) {
+        Long before = leaseMs.get(session);
+        if (before != null && before < leaseMillis) {
+            leaseMs.put(session, leaseMillis);
+            load += loadOf(leaseMillis) - loadOf(before);
+        }
+        renew(session, nowNanos);
+    }
+
     /** Ends a session in {@code afterMs}, regardless of keep-alives. A second close can only bring the end forward. */
     public void close(String session, long afterMs, long nowNanos) {
         if (leaseMs.containsKey(session)) {

@@ -118,7 +118,7 @@ public final class TimerNotes implements Duty {
     private long noteOf(Session session, long nowNanos) {
         String id = session.id();
         long silentMs = SILENT_INTERVALS * intervalMs;
-        if (session.isClosing() ? session.closeAfterMs() <= intervalMs : session.leaseMs() <= silentMs) {
+        if (session.isClosing() ? session.closeAfterMs() <= intervalMs : leases.leaseMs(id) <= silentMs) {
             return 0;
         }
         long remainingMs = leases.remainingMs(id, nowNanos);
@@ -128,7 +128,7 @@ public final class TimerNotes implements Duty {
             return leftMs;
         }
         leftMs = Math.max(leftMs, LEAST_INTERVALS * intervalMs);
-        boolean isSilent = session.leaseMs() - remainingMs >= silentMs
+        boolean isSilent = leases.leaseMs(id) - remainingMs >= silentMs
                 && !leases.outdatedNotes().contains(id)
                 && keepAlives.of(id).isEmpty();
         return isSilent && leftMs != session.leaseLeftMs() ? leftMs : 0;

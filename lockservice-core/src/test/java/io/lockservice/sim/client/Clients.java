@@ -6,6 +6,7 @@ import io.lockservice.api.Sequencer;
 import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Trace;
+import io.lockservice.sim.invariant.ImplicitSessionsEnd;
 import io.lockservice.sim.invariant.Invariants;
 import io.lockservice.sim.invariant.PastIsRightOrGone;
 import io.lockservice.sim.invariant.TimersKept;
@@ -83,6 +84,7 @@ public final class Clients {
     private final List<HistoryClient> histories = new ArrayList<>();
     private final List<TimerClient> timers = new ArrayList<>();
     private final List<FleetClient> fleets = new ArrayList<>();
+    private final List<ScriptClient> scripts = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -193,6 +195,14 @@ public final class Clients {
         }
     }
 
+    /** Adds clients that take a lock in implicit sessions. */
+    public void addScripts(SplittableRandom random) {
+        world.invariants().log().add(new ImplicitSessionsEnd());
+        for (int id = 1; id <= 3; id++) {
+            scripts.add(new ScriptClient(id, caller("s" + id, random), random.split(), world.times()));
+        }
+    }
+
     /** Adds a client that reads in bursts. */
     public void addFleet(SplittableRandom random) {
         fleets.add(new FleetClient(caller("fleet", random), random.split(), world.times()));
@@ -226,6 +236,7 @@ public final class Clients {
         histories.forEach(HistoryClient::start);
         timers.forEach(TimerClient::start);
         fleets.forEach(FleetClient::start);
+        scripts.forEach(ScriptClient::start);
         auditor.start();
     }
 
@@ -250,6 +261,7 @@ public final class Clients {
         loads.forEach(LoadClient::silence);
         histories.forEach(HistoryClient::silence);
         timers.forEach(TimerClient::silence);
+        scripts.forEach(ScriptClient::silence);
         auditor.finish();
     }
 

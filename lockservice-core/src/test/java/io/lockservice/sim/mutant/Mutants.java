@@ -5,6 +5,17 @@ import java.util.List;
 /** The faults that are planted. Each is one that somebody has made in some system, or nearly made in this one. */
 final class Mutants {
     static final List<Mutant> ALL = List.of(
+            // Implicit sessions
+            new Mutant(
+                    "an implicit session outlasts a forced release",
+                    "cell/state/Change",
+                    "type == Event.Type.LOCK_RELEASED",
+                    "false"),
+            new Mutant(
+                    "a retry gets another implicit session",
+                    "cell/write/SessionWrites",
+                    "joinedBy(request.session())",
+                    "find(request.session())"),
             // Versions and refusals
             new Mutant(
                     "a member that was not heard from counts as version 1",

@@ -225,9 +225,9 @@ public final class Exchange {
         return headers().reason();
     }
 
-    /** Whether the request can be a retry of one that the cell has executed. */
-    public boolean hasIdempotencyKey() {
-        return headers().idempotencyKey() != null;
+    /** The key that makes the request a possible retry of one that the cell has executed; null if it has none. */
+    public @Nullable String idempotencyKey() {
+        return headers().idempotencyKey();
     }
 
     /** The session of the request, which it may lack. */
@@ -563,7 +563,7 @@ public final class Exchange {
     }
 
     private ClientCall.@Nullable Idempotency idempotency(Request what, @Nullable String key) {
-        if (key == null || !(what instanceof Request.Write)) {
+        if (key == null || !(what instanceof Request.Write) || session().isImplicit()) {
             return null;
         }
         Sequencer fence = headers().sequencer();
@@ -705,7 +705,7 @@ public final class Exchange {
     }
 
     /** Every problem for the client comes through here. {@code request} is what was refused, if that is known. */
-    void fail(@Nullable Answer answer, Problem problem, @Nullable Request request) {
+    public void fail(@Nullable Answer answer, Problem problem, @Nullable Request request) {
         transport.discardBody();
         report(problem, request);
         Problem fitted = request == null ? problem : RefusalAdvice.fitted(problem, request, session());
@@ -715,8 +715,11 @@ public final class Exchange {
     }
 
     private Problem withStaleRead(Problem problem) {
-        // The clients that use the files view offer no stale reads.
-        return problem.code() == ProblemCode.NO_LEADER && query != null && query.offersStale() && !isInFilesView()
+        // The client libraries and lockctl always send a timeout, and their users cannot add a parameter.
+        return problem.code() == ProblemCode.NO_LEADER
+                        && query != null
+                        && query.offersStale()
+                        && header("Lockservice-Timeout-Ms") == null
                 ? new Problem(
                         problem.code(),
                         problem.detail() + ". With consistency=stale, a replica answers without a leader",

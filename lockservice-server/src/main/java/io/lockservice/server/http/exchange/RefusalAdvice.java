@@ -4,6 +4,7 @@ import io.lockservice.api.LockCreation;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.server.http.request.RequestSession;
 import io.lockservice.text.Advice;
 import java.util.Optional;
@@ -28,10 +29,7 @@ final class RefusalAdvice {
             ending = switch (problem.code()) {
                 // A handle has its own advice: to open the node again.
                 case NO_SUCH_NODE -> session.handleFor(request) == null ? forMissingNode(request) : null;
-                case SESSION_EXPIRED ->
-                    request instanceof Request.GetSession || request instanceof Request.CloseSession
-                            ? ", so it holds nothing"
-                            : null;
+                case SESSION_EXPIRED -> forEndedSession(request, session);
                 default -> problem.equals(Problem.needsStrictAcls()) ? "; run lockctl acl strict first" : null;
             };
         }
@@ -52,6 +50,17 @@ final class RefusalAdvice {
         boolean readsNode = request instanceof Request.Cached
                 || (request instanceof Request.Read && request instanceof Request.OfNode);
         return readsNode ? "; check the name" : null;
+    }
+
+    private static @Nullable String forEndedSession(Request request, RequestSession session) {
+        if (request instanceof Request.GetSession || request instanceof Request.CloseSession) {
+            return ", so it holds nothing";
+        } else if (ImplicitSession.is(request instanceof Request.KeepAlive kept ? kept.session() : session.id())) {
+            return ", so its lock or instance is gone; stop the work, and ask again with leaseMs";
+        }
+        return request instanceof Request.Acquire
+                ? "; open a new one and send it keep-alives, also during a wait. Or ask with leaseMs in place of a session"
+                : null;
     }
 
     /** An operation of a transaction can neither wait nor delete a tree. */

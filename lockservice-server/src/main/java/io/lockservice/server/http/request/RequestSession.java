@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The session of a request, named directly or through one of its handles. Not thread-safe. */
 public final class RequestSession {
-    private final @Nullable String named;
+    private @Nullable String named;
+    private boolean isImplicit;
     private @Nullable HandleId handle;
     private boolean caches;
 
@@ -61,6 +62,27 @@ public final class RequestSession {
         }
         if (caches) {
             require();
+        }
+    }
+
+    /** Makes the next calls in a session that the request has opened itself, or in none if that is null. */
+    public void useImplicit(@Nullable String session) {
+        named = session;
+        isImplicit = true;
+    }
+
+    /** Whether the request opens its own session. Its idempotency key then finds that session, and the cell stores no outcome for it. */
+    public boolean isImplicit() {
+        return isImplicit;
+    }
+
+    /** Throws session-required unless the request has a session, or a lease in its place. */
+    public void requireOrLease(long leaseMs) {
+        if (leaseMs == 0 && !exists()) {
+            throw new ProblemException(
+                    ProblemCode.SESSION_REQUIRED,
+                    "this needs a lease: send leaseMs in the body, or name a session in the header Lockservice-Session."
+                            + " POST /v1/sessions opens one");
         }
     }
 

@@ -258,6 +258,7 @@ paths:
       tags: [locks]
       summary: Acquire a lock, or wait for it
       description: >-
+        Send either `leaseMs` or a session.
         A session that already holds the lock gets the same grant again. Missing directories above a lock are created with it, and deleted
         with the last lock in them. They stay if somebody has created something else in them, set their ACLs or asked for them to be
         created. A lock can also be below a file that is not ephemeral.
@@ -426,7 +427,9 @@ paths:
           example: true
         - name: ephemeral
           in: query
-          description: a new file is deleted when the session ends
+          description: >-
+            a new file is deleted when the session ends. The session takes over the ephemeral file of another session of its principal. That
+            of another principal is refused with `node-exists`. A permanent file stays permanent
           schema: {type: boolean, default: false}
         - name: If-Match
           in: header
@@ -1389,7 +1392,7 @@ paths:
     put:
       operationId: registerInstance
       tags: [services]
-      summary: Register an instance for as long as its session lives or, with a check, without a session
+      summary: Register an instance with a lease, in a session, or with a check
       description: >-
         Another session can replace the instance only if it has the same `client` and principal. An instance is not found after its
         session has ended, even if its file stays. A file of the same format in the service's directory is an instance too. The id of a
@@ -2294,6 +2297,15 @@ components:
       type: object
       additionalProperties: false
       properties:
+        leaseMs:
+          type: integer
+          format: int64
+          minimum: 1000
+          maximum: 86400000
+          description: >-
+            opens a session for this lock alone. It lives while the request waits, has this lease from the grant, and ends with the lock or
+            the refusal. A request with the same `Idempotency-Key` joins and renews that session while it lives, and asks anew afterwards
+        client: {type: string, maxLength: 128, description: 'only with `leaseMs`: a name for operators'}
         mode: {type: string, enum: [exclusive, shared], default: exclusive}
         waitMs:
           type: integer
@@ -2307,7 +2319,7 @@ components:
           default: false
           description: >-
             keeps the queue entry when the wait ends. If the credentials become invalid, it stays for one second, so that you can ask
-            again with new ones
+            again with new ones. With `leaseMs` it needs an `Idempotency-Key`, and stays for 10 s, or the lease if that is shorter
         create:
           type: string
           enum: [ephemeral, permanent, never]
@@ -2517,6 +2529,12 @@ components:
         status: {$ref: '#/components/schemas/InstanceStatus'}
         reason: {type: string, maxLength: 256, description: why it has that status}
         check: {$ref: '#/components/schemas/Check'}
+        leaseMs:
+          type: integer
+          format: int64
+          minimum: 1000
+          maximum: 86400000
+          description: in place of a session. The instance stays for this long after each such request
     InstanceStatus:
       type: string
       enum: [up, down, draining]
@@ -2740,12 +2758,21 @@ components:
         instance: {type: integer, format: int64}
         leaseRemainingMs: {type: [integer, 'null'], format: int64}
         traceId: {type: string, description: of the request that got the lock}
+        leaseMs: {type: integer, format: int64, description: 'only if the request had it, like the next three fields'}
+        waitedMs:
+          type: integer
+          format: int64
+          description: how long the request took at the replica. The lock lasts for this plus `leaseRemainingMs` from when you sent the request
+        renew: {type: string, description: a path. `POST` there renews the lease. It gets 410 once the lock is lost}
+        release: {type: string, description: a path. `DELETE` there releases the lock}
     Queued:
       type: object
       required: [queued, position]
       properties:
         queued: {type: boolean}
         position: {type: integer, description: 1 for the next one}
+        session: {type: string, description: only if the request had `leaseMs`}
+        release: {type: string, description: with `session`. `DELETE` at this path leaves the queue}
     Released:
       type: object
       properties:
@@ -3183,6 +3210,8 @@ components:
             dns:
               type: [string, 'null']
               description: the DNS name of the instance; null if an ACL keeps it out of DNS or another service owns the label
+            leaseMs: {type: integer, format: int64, description: only if the request had it}
+            leaseRemainingMs: {type: integer, format: int64, description: with `leaseMs`}
             dnsTags:
               type: object
               description: the DNS name of each tag; missing without tags or without `dns`

@@ -120,7 +120,7 @@ public final class RollbackResource {
         Request.Transaction transaction = Rollbacks.transaction(obstacle == null ? plan : NO_PLAN);
         if (!transaction.then().isEmpty()) {
             exchange.count(transaction);
-        } else if (!exchange.hasIdempotencyKey()
+        } else if (exchange.idempotencyKey() == null
                 || (obstacle != null && obstacle.code().isUnanswered())) {
             // The caller's time is over, and that refusal leaves the outcome open anyway.
             didNothing(obstacle);

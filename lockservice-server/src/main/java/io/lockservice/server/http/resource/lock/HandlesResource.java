@@ -16,6 +16,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.server.http.resource.RandomIds;
 import io.lockservice.server.http.resource.Replies;
 import java.io.IOException;
 import java.util.List;

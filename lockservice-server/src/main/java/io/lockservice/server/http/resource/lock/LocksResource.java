@@ -16,6 +16,7 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.request.Cursor;
 import io.lockservice.server.http.request.Query;
+import io.lockservice.server.http.resource.LeasedWrite;
 import io.lockservice.server.http.resource.Replies;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -42,24 +43,73 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     private static final long MAX_WAIT_MS = 60_000;
     static final long MAX_LOCK_DELAY_MS = 60_000;
 
-    /** Acquires a lock for the caller's session. Replies 200 with the grant, or 202 if the session is still in the queue. */
+    /**
+     * Acquires a lock for the caller's session, or with {@code leaseMs} for a session of its own. Replies 200 with the grant, or 202 if the
+     * session is still in the queue.
+     */
     public void acquire(Exchange exchange) {
         exchange.queryOfNode().finish();
         Name name = exchange.name();
-        exchange.session().require();
         exchange.withJson(fields -> {
+            long leaseMs = LeasedWrite.leaseMs(exchange, fields);
+            exchange.session().requireOrLease(leaseMs);
+            String client = fields.text("client", Request.OpenSession.MAX_CLIENT_CHARS);
+            if (client != null && leaseMs == 0) {
+                throw fields.refusal("client", "a session has its own client; send this field only with leaseMs");
+            }
             Request.Acquire request = acquire(exchange, name, fields);
-            exchange.command(request, answer -> {
-                if (answer.reply() instanceof Reply.Queued queued) {
-                    exchange.sendJson(202, answer, json -> {
-                        json.writeBooleanField("queued", true);
-                        json.writeNumberField("position", queued.position());
-                    });
-                } else {
-                    Reply.Granted granted = (Reply.Granted) answer.reply();
-                    exchange.sendJson(200, answer, json -> LockJson.granted(json, granted));
+            if (leaseMs == 0) {
+                exchange.command(request, answer -> reply(exchange, answer, null));
+                return;
+            }
+            String key = exchange.idempotencyKey();
+            if (key == null && request.keepPlace()) {
+                throw fields.refusal("keepPlace", "only an Idempotency-Key can find the place again; send one");
+            }
+            new LeasedWrite(exchange, key == null ? null : key + " " + name, client == null ? "" : client, leaseMs)
+                    .run(
+                            spentMs -> withRestOfWait(request, spentMs),
+                            (answer, lease) -> reply(exchange, answer, lease));
+        });
+    }
+
+    /** A wait never shrinks to 0, which would give up a place that a retry shares. */
+    private static Request withRestOfWait(Request.Acquire asked, long spentMs) {
+        long waitMs = asked.waitMs() == 0 ? 0 : Math.max(1, asked.waitMs() - spentMs);
+        return new Request.Acquire(
+                asked.name(),
+                asked.mode(),
+                waitMs,
+                asked.keepPlace(),
+                asked.create(),
+                asked.note(),
+                asked.lockDelayMs(),
+                asked.reclaim());
+    }
+
+    private static void reply(Exchange exchange, Answer answer, LeasedWrite.@Nullable Lease lease) {
+        if (answer.reply() instanceof Reply.Queued queued) {
+            exchange.sendJson(202, answer, json -> {
+                json.writeBooleanField("queued", true);
+                json.writeNumberField("position", queued.position());
+                if (lease != null) {
+                    json.writeStringField("session", lease.session());
+                    json.writeStringField("release", SessionsResource.path(lease.session()));
                 }
             });
+            return;
+        }
+        Reply.Granted granted = (Reply.Granted) answer.reply();
+        if (lease == null) {
+            exchange.sendJson(200, answer, json -> LockJson.granted(json, granted));
+            return;
+        }
+        exchange.sendJson(200, answer, json -> {
+            LockJson.granted(json, new Reply.Granted(granted.grant(), lease.remainingMs(), granted.trace()));
+            json.writeNumberField("leaseMs", lease.leaseMs());
+            json.writeNumberField("waitedMs", lease.waitedMs());
+            json.writeStringField("renew", SessionsResource.path(lease.session()) + "/keepalive");
+            json.writeStringField("release", SessionsResource.path(lease.session()));
         });
     }
 

@@ -14,6 +14,8 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.request.Cursor;
 import io.lockservice.server.http.request.Query;
+import io.lockservice.server.http.resource.LeasedWrite;
+import io.lockservice.server.http.resource.RandomIds;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.text.Characters;
 import java.io.IOException;
@@ -27,8 +29,6 @@ import java.util.regex.Pattern;
 public final class SessionsResource {
 
     private static final long DEFAULT_LEASE_MS = 12_000;
-    private static final long MIN_LEASE_MS = 1_000;
-    private static final long MAX_LEASE_MS = 86_400_000;
     private static final long MAX_WAIT_MS = 60_000;
     private static final int MAX_ID_CHARS = 64;
     private static final int ID_CHARS = 26;
@@ -49,7 +49,8 @@ public final class SessionsResource {
     public void open(Exchange exchange) {
         exchange.withJson(fields -> {
             String client = fields.text("client", Request.OpenSession.MAX_CLIENT_CHARS);
-            long leaseMs = fields.number("leaseMs", DEFAULT_LEASE_MS, MIN_LEASE_MS, MAX_LEASE_MS);
+            long leaseMs =
+                    fields.number("leaseMs", DEFAULT_LEASE_MS, LeasedWrite.MIN_LEASE_MS, LeasedWrite.MAX_LEASE_MS);
             Map<String, String> metadata = fields.texts(
                     "metadata",
                     Request.OpenSession.MAX_METADATA,
@@ -77,7 +78,7 @@ public final class SessionsResource {
     }
 
     private void opened(Exchange exchange, Answer answer, Reply.SessionOpened opened) {
-        exchange.header("Location", "/v1/sessions/" + opened.session());
+        exchange.header("Location", path(opened.session()));
         exchange.sendJson(201, answer, json -> {
             json.writeStringField("session", opened.session());
             json.writeStringField("client", opened.client());
@@ -87,6 +88,10 @@ public final class SessionsResource {
             json.writeStringField("cell", cell);
             leader(json, answer.leader());
         });
+    }
+
+    static String path(String session) {
+        return "/v1/sessions/" + session;
     }
 
     private void leader(JsonGenerator json, int leader) throws IOException {

@@ -14,6 +14,7 @@ import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.resource.LeasedWrite;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.CheckHeaders;
@@ -37,8 +38,9 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
     public void register(Exchange exchange) {
         Name name = InstanceNames.checked(exchange.nameBelow(ServicesResource.DIRECTORY));
         exchange.withJson(fields -> {
+            long leaseMs = LeasedWrite.leaseMs(exchange, fields);
             if (!fields.has("check")) {
-                exchange.session().require();
+                exchange.session().requireOrLease(leaseMs);
             }
             ServiceJson.Registering given = ServiceJson.read(fields);
             HealthCheck check = given.instance().check();
@@ -53,11 +55,15 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
                 if (check != null && (check.kind().isGrpc() || !given.headers().isEmpty())) {
                     require(ofCell, Feature.CHECK_DETAILS, "a replica of the former version could not run this check");
                 }
-                write(exchange, name, given, sinceMs(exchange, name, given.instance()));
+                if (leaseMs > 0) {
+                    keep(exchange, name, given, leaseMs);
+                } else {
+                    write(exchange, name, given, sinceMs(exchange, name, given.instance()));
+                }
             };
-            if (!exchange.session().exists()) {
+            if (leaseMs == 0 && !exchange.session().exists()) {
                 whenCurrent(exchange, view, name, write);
-            } else if (isPlain && sinceMs(exchange, name, given.instance()) == 0) {
+            } else if (leaseMs == 0 && isPlain && sinceMs(exchange, name, given.instance()) == 0) {
                 write(exchange, name, given, 0);
             } else {
                 ServiceRead.once(exchange, view, InstanceNames.serviceOf(name))
@@ -92,8 +98,35 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
         InstanceNames.markOf(name, given.headers().isEmpty() ? InstanceMark.CHECK : InstanceMark.HEADERS);
     }
 
-    private void write(Exchange exchange, Name name, ServiceJson.Registering given, long sinceMs) {
+    /** Registers an instance in a session of its own. A repetition only renews the lease, so it costs no write and wakes no watcher. */
+    private void keep(Exchange exchange, Name name, ServiceJson.Registering given, long leaseMs) {
+        // Another lease needs another session. That replaces the instance, because it has the same client.
+        LeasedWrite leased = new LeasedWrite(exchange, name + "\n" + leaseMs, "instance with a lease", leaseMs);
         ServiceInstance instance = given.instance();
+        Runnable write = () -> leased.run(
+                spentMs -> writeOf(
+                        name,
+                        given,
+                        sinceMs(exchange, name, instance),
+                        exchange.session().id()),
+                (answer, lease) -> written(exchange, answer, name, instance, lease));
+        InstanceFiles files = view.files(name);
+        Registration there = files.registration();
+        CheckHeaders headers = files.headers();
+        if (there != null
+                && there.session() != null
+                && leased.owns(there.session())
+                && there.instance().equals(instance)
+                && (given.headers().isEmpty()
+                        || (headers != null && given.headers().equals(headers.values())))
+                && exchange.header("Lockservice-Sequencer") == null) {
+            leased.renew(there.session(), (answer, lease) -> reply(exchange, 200, answer, name, there, lease), write);
+        } else {
+            write.run();
+        }
+    }
+
+    private void write(Exchange exchange, Name name, ServiceJson.Registering given, long sinceMs) {
         String session = exchange.session().id();
         Registration there = view.files(name).registration();
         if (session == null && there != null && there.session() != null) {
@@ -101,21 +134,21 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
                     ProblemCode.NODE_EXISTS,
                     "'" + name + "' is registered in a session; choose another name, or delete it first");
         }
-        Request write = writeOf(name, instance.toContent(sinceMs), session);
+        exchange.command(
+                writeOf(name, given, sinceMs, session),
+                answer -> written(exchange, answer, name, given.instance(), null));
+    }
+
+    private static Request writeOf(Name name, ServiceJson.Registering given, long sinceMs, @Nullable String session) {
+        Request write = writeOf(name, given.instance().toContent(sinceMs), session);
         if (given.headers().isEmpty()) {
-            exchange.command(
-                    write, Reply.Written.class, (answer, written) -> reply(exchange, answer, name, instance, written));
-            return;
+            return write;
         }
         Request headers = writeOf(
                 InstanceMark.HEADERS.beside(name),
-                CheckHeaders.of(instance, given.headers()).toContent(),
+                CheckHeaders.of(given.instance(), given.headers()).toContent(),
                 session);
-        exchange.command(
-                new Request.Transaction(List.of(), List.of(write, headers), List.of()),
-                Reply.Transacted.class,
-                (answer, done) -> reply(exchange, answer, name, instance, (Reply.Written)
-                        done.results().get(0)));
+        return new Request.Transaction(List.of(), List.of(write, headers), List.of());
     }
 
     private static Request writeOf(Name file, Content content, @Nullable String session) {
@@ -124,12 +157,26 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
                 : new Request.Register(file, content);
     }
 
-    private void reply(Exchange exchange, Answer answer, Name name, ServiceInstance instance, Reply.Written written) {
-        String service = InstanceNames.serviceOf(name).leaf();
+    private void written(
+            Exchange exchange, Answer answer, Name name, ServiceInstance instance, LeasedWrite.@Nullable Lease lease) {
+        Reply.Written written = (Reply.Written)
+                (answer.reply() instanceof Reply.Transacted all ? all.results().get(0) : answer.reply());
         Stat file = written.stat();
-        exchange.sendJson(written.created() ? 201 : 200, answer, json -> {
-            InstanceFiles files = view.files(name)
-                    .with(new Registration(instance, file.owner(), file.instance(), file.contentGeneration()));
+        Registration now = new Registration(instance, file.owner(), file.instance(), file.contentGeneration());
+        reply(exchange, written.created() ? 201 : 200, answer, name, now, lease);
+    }
+
+    private void reply(
+            Exchange exchange,
+            int status,
+            Answer answer,
+            Name name,
+            Registration now,
+            LeasedWrite.@Nullable Lease lease) {
+        String service = InstanceNames.serviceOf(name).leaf();
+        ServiceInstance instance = now.instance();
+        exchange.sendJson(status, answer, json -> {
+            InstanceFiles files = view.files(name).with(now);
             json.writeStringField("service", service);
             Check.present(files.shown(name.leaf()), "the files have a registration")
                     .writeFields(json);
@@ -140,6 +187,10 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
                 Map<String, String> names = new LinkedHashMap<>();
                 instance.tags().forEach(tag -> names.put(tag, DnsLabel.ofTag(cell, service, tag)));
                 JsonText.texts(json, "dnsTags", names);
+            }
+            if (lease != null) {
+                json.writeNumberField("leaseMs", lease.leaseMs());
+                json.writeNumberField("leaseRemainingMs", lease.remainingMs());
             }
         });
     }

@@ -1,16 +1,16 @@
-package io.lockservice.server.http.resource.lock;
+package io.lockservice.server.http.resource;
 
 import java.security.SecureRandom;
 
 /** Random text that cannot be guessed, for the ids of sessions and handles. Thread-safe. */
-final class RandomIds {
+public final class RandomIds {
     /** 32 characters, without those that are easily confused: l and 1, o and 0. */
     private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
 
     private final SecureRandom random = new SecureRandom();
 
     /** {@code first}, followed by {@code chars} random characters with 5 bits each. */
-    String next(char first, int chars) {
+    public String next(char first, int chars) {
         StringBuilder text = new StringBuilder(1 + chars).append(first);
         byte[] bytes = new byte[chars];
         random.nextBytes(bytes);
