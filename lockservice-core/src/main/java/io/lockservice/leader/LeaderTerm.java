@@ -37,7 +37,6 @@ import io.lockservice.leader.step.DutyHost;
 import io.lockservice.leader.step.Proposals;
 import io.lockservice.leader.step.ReadIndex;
 import io.lockservice.leader.step.StepBudget;
-import io.lockservice.request.Footprint;
 import io.lockservice.request.ImplicitSession;
 import io.lockservice.request.RequestKind;
 import io.lockservice.settings.Setting;
@@ -331,7 +330,9 @@ public final class LeaderTerm {
             acknowledgements.ended(session);
         }
         for (Grant grant : applied.grants()) {
-            expiry.served(grant.session(), nowNanos);
+            if (ImplicitSession.is(grant.session())) {
+                leases.renew(grant.session(), nowNanos);
+            }
             lockWaits.granted(grant, leases.remainingMs(grant.session(), nowNanos));
         }
         applied.withdrawn().forEach(lockWaits::lost);
@@ -346,10 +347,6 @@ public final class LeaderTerm {
     /** Answers a write, or makes it wait if it got an entry in a lock's queue. */
     private void applied(Command.Client client, @Nullable Reply reply, long nowNanos) {
         PendingCall write = writes.onWriteApplied(CallKey.of(client.requestId()), reply);
-        if (ImplicitSession.is(client.call().session())
-                && Footprint.of(client.call().request()).any(each -> each.request() instanceof Request.Register)) {
-            expiry.served(client.call().session(), nowNanos);
-        }
         if (reply instanceof Reply.Queued && write == null) {
             orphans.queued(client.call(), nowNanos);
         } else if (reply != null && write != null && !(reply instanceof Reply.Queued && lockWaits.park(write))) {

@@ -8,13 +8,11 @@ import io.lockservice.leader.chunk.ChunkScheduler;
 import io.lockservice.leader.session.Leases;
 import io.lockservice.leader.step.Duty;
 import io.lockservice.leader.step.StepBudget;
-import io.lockservice.request.ImplicitSession;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Starts the session leases of a new leader, and ends sessions whose leases have run out. */
 final class SessionExpiry implements Duty {
@@ -69,14 +67,6 @@ final class SessionExpiry implements Duty {
         leases.noted(session.id(), session.leaseLeftMs());
         if (session.isClosing()) {
             leases.close(session.id(), session.closeAfterMs(), startNanos);
-        }
-    }
-
-    /** Gives an implicit session its whole lease, when it gets its lock or instance. */
-    void served(@Nullable String id, long nowNanos) {
-        Session session = id != null && ImplicitSession.is(id) ? state.session(id) : null;
-        if (session != null) {
-            leases.lengthen(session.id(), state.leaseMsOf(session), nowNanos);
         }
     }
 

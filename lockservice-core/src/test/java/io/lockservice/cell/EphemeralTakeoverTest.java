@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.HandleMode;
+import io.lockservice.api.LockMode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -72,6 +73,24 @@ final class EphemeralTakeoverTest {
                 afterRestart(Teams.transaction(ephemeral(Condition.NONE), Teams.delete("missing", false))));
         afterRestart(Teams.write("member", "y"));
         assertEquals(Teams.session(A), owner());
+    }
+
+    @Test
+    void theEndOfTheNewOwnerTakesNoLockFromTheFormerOne() {
+        teams.may(A, ephemeral(Condition.NONE));
+        Reply.Granted held = (Reply.Granted) teams.may(A, TestCell.acquire("member", LockMode.EXCLUSIVE, 0));
+        afterRestart(ephemeral(Condition.NONE));
+        teams.cell.expire(RESTARTED);
+        assertNull(teams.cell.whyInvalid(held.grant().sequencer()));
+    }
+
+    @Test
+    void aFileThatOnlyALockDelayHasKeptIsTakenOverToo() {
+        teams.may(A, ephemeral(Condition.NONE));
+        teams.may(A, TestCell.acquire("member", LockMode.EXCLUSIVE, 0).withLockDelayMs(1_000));
+        teams.expire(A);
+        afterRestart(ephemeral(Condition.NONE));
+        assertEquals(RESTARTED, owner());
     }
 
     @Test

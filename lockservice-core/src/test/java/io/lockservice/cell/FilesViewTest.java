@@ -19,11 +19,13 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
+import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Node;
 import io.lockservice.wire.Version;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,6 +140,17 @@ final class FilesViewTest {
         assertInstanceOf(Reply.Written.class, ask(A, address));
         teams.cell.expire(Teams.session(A));
         assertFalse(teams.cell.exists("a"));
+    }
+
+    @Test
+    void aRegistrationReplacesNoFileWithLocksBelowIt() {
+        ask(A, create("a", true));
+        lock("a/b");
+        String other = SessionOwner.id("other", A);
+        teams.may(A, new Request.OpenSession(other, "web", 10_000, Map.of()));
+        assertFailed(
+                ProblemCode.NOT_EMPTY,
+                teams.ask(new ClientCall(new Request.Register(name("a"), content("")), A, other, null, null)));
     }
 
     @Test

@@ -39,7 +39,10 @@ public final class Step<T> {
         return stepReturningStat(operationJson("write", name, content));
     }
 
-    /** Same as {@link #write}, but a new file is deleted when the session has ended. */
+    /**
+     * Same as {@link #write}, but a new file is deleted when the session has ended. The session takes over the ephemeral file of another
+     * one. That fails with {@code node-exists} if the other has another principal.
+     */
     public static Step<Stat> writeEphemeral(String name, byte[] content) {
         return stepReturningStat(operationJson("write", name, content).put("ephemeral", true));
     }

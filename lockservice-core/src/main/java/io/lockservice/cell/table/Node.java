@@ -76,7 +76,7 @@ public record Node(
         FOR_LOCKS(2),
 
         /**
-         * An ephemeral file that was created in the files view, or had no owner before. If it is in use at the end of its owner's session, only its content goes.
+         * An ephemeral file that was created in the files view, or taken over while it was in use. If it is in use at the end of its owner's session, only its content goes.
          * So that end takes no lock from another session.
          */
         EPHEMERAL_CONTENT(3);

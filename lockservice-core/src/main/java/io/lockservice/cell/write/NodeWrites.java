@@ -71,7 +71,7 @@ public final class NodeWrites {
     /** Whether the file would go with another session, or with a handle. A file that its lock keeps stays with that lock. */
     private boolean isTakenOver(Node file, String session) {
         boolean isOfOthers = file.owner() == null
-                ? file.ephemeral() && !file.lock().isInUse() && file.childCount() == 0
+                ? file.ephemeral() && file.lock().users() == 0 && file.childCount() == 0
                 : !session.equals(file.owner());
         return isOfOthers && state.has(Feature.EPHEMERAL_TAKEOVER);
     }
@@ -92,7 +92,10 @@ public final class NodeWrites {
         state.keep(Check.present(file.name().parent(), "a file is in a directory"), change);
         state.sessions().of(session).ephemerals().add(file.name());
         return rewritten(
-                file.ownedBy(session, former == null ? Node.Stay.EPHEMERAL_CONTENT : file.stay()), content, change);
+                file.ownedBy(
+                        session, former == null || file.lock().isInUse() ? Node.Stay.EPHEMERAL_CONTENT : file.stay()),
+                content,
+                change);
     }
 
     /**
@@ -170,7 +173,11 @@ public final class NodeWrites {
                                     + " open your session with the same client as that one",
                     new Problem.Owned(node.owner())));
         }
-        Problem obstacle = state.whyNoParents(name, true);
+        Problem obstacle = node != null && node.childCount() > 0
+                ? new Problem(
+                        ProblemCode.NOT_EMPTY,
+                        "'" + name + "' has locks below it; release them, or choose another name")
+                : state.whyNoParents(name, true);
         if (obstacle != null) {
             return failed(obstacle);
         }

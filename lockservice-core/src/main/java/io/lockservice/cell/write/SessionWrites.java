@@ -228,7 +228,7 @@ final class SessionWrites {
         TreeSet<Name> locks = new TreeSet<>();
         had.forEach((session, each) -> {
             locks.addAll(each.waiting());
-            each.waiting().forEach(name -> losePlace(session.id(), name, change));
+            each.waiting().forEach(name -> losePlace(session.id(), name, expired.test(session), change));
         });
         had.forEach((session, each) -> {
             locks.addAll(each.held());
@@ -241,9 +241,13 @@ final class SessionWrites {
         open.forEach(handle -> state.removeIfForsaken(handle.name(), change));
     }
 
-    private void losePlace(String id, Name name, Change change) {
+    private void losePlace(String id, Name name, boolean expired, Change change) {
         Lock.Waiting place = Check.present(state.namespace().at(name).lock().placeOf(id), "an indexed place exists");
-        state.withdraw(name, place, Problem.sessionExpired(id), change);
+        // A request whose implicit session has expired asks again, but one that somebody has cancelled must not.
+        Problem problem = ImplicitSession.is(id) && !expired
+                ? new Problem(ProblemCode.NOT_HELD, "somebody has ended this wait; ask again to wait anew")
+                : Problem.sessionExpired(id);
+        state.withdraw(name, place, problem, change);
     }
 
     private void loseHold(Session session, Name name, boolean expired, Change change) {

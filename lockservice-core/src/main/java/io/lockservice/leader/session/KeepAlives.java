@@ -7,6 +7,7 @@ import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.check.Check;
 import io.lockservice.leader.call.CallKey;
 import io.lockservice.leader.call.PendingCall;
 import io.lockservice.leader.call.PendingCalls;
@@ -15,6 +16,7 @@ import io.lockservice.leader.step.Duty;
 import io.lockservice.leader.step.DutyHost;
 import io.lockservice.leader.step.ReadIndex;
 import io.lockservice.leader.step.StepBudget;
+import io.lockservice.request.ImplicitSession;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -103,6 +105,10 @@ public final class KeepAlives implements Duty {
             return;
         }
         acknowledgements.heard(session, keepAlive.ack());
+        if (ImplicitSession.is(session)) {
+            // The whole lease begins only here, so a grant to a caller that has gone soon ends.
+            leases.lengthen(session, state.leaseMsOf(Check.present(state.session(session), "it is alive")));
+        }
         leases.renew(session, nowNanos);
         boolean acknowledges = keepAlive.ack() != Request.KeepAlive.NO_ACK;
         Parked entry = new Parked(requestId, call.call().principal(), session, acknowledges, nowNanos);

@@ -72,14 +72,13 @@ public final class Leases {
         deadlines.put(session, counted(nowNanos) + leftMillis * 1_000_000);
     }
 
-    /** Makes the lease of a session at least this long, and renews it. */
-    public void lengthen(String session, long leaseMillis, long nowNanos) {
+    /** Makes the next renewals of a lease at least this long. */
+    public void lengthen(String session, long leaseMillis) {
         Long before = leaseMs.get(session);
         if (before != null && before < leaseMillis) {
             leaseMs.put(session, leaseMillis);
             load += loadOf(leaseMillis) - loadOf(before);
         }
-        renew(session, nowNanos);
     }
 
     /** Ends a session in {@code afterMs}, regardless of keep-alives. A second close can only bring the end forward. */

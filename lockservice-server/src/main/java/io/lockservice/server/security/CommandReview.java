@@ -103,7 +103,7 @@ final class CommandReview {
             if (name == null) {
                 continue;
             }
-            if (isTakenAway(event, applied) && released.add(name)) {
+            if (isTakenAway(event) && released.add(name)) {
                 actions.add(new AuditDescription(AuditDescription.FORCE_RELEASE, name).with("deleted", true));
             } else if (changesAclFile(event) && !isMadeOnTheWay(event, ran)) {
                 actions.add(new AuditDescription(AuditDescription.ACL_FILE, name));
@@ -125,12 +125,12 @@ final class CommandReview {
     }
 
     /** Whether a deletion has ended the hold of another principal. The other ways to end it have lines of their own. */
-    private boolean isTakenAway(Event event, Applied applied) {
+    private boolean isTakenAway(Event event) {
         String holder = event.session();
         return event.type() == Event.Type.LOCK_RELEASED
                 && holder != null
                 && isOfAnother(holder)
-                && !applied.ended().contains(holder)
+                && !footprint.any(each -> each.does(Action.END_SESSION) && holder.equals(each.session()))
                 && !footprint.any(each -> each.does(Action.UNLOCK_ALL));
     }
 

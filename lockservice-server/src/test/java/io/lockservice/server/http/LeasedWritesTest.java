@@ -149,15 +149,27 @@ final class LeasedWritesTest {
     }
 
     @Test
-    void aKeptPlaceHasAShortLeaseUntilTheGrant() throws IOException {
+    void aKeptPlaceHasAShortLeaseUntilItsCallerHasTheGrant() throws IOException {
         JsonObject held = expect(200, "PUT", LOCK, LEASE);
         String keep = "{'leaseMs':600000,'keepPlace':true}";
         expect(400, "PUT", LOCK, keep);
         String session = expect(202, "PUT", LOCK, keep, KEY).getString("release");
-        assertTrue(expect(200, "GET", session, "").getLong("remainingMs") <= 10_000);
         release(held);
+        assertTrue(expect(200, "GET", session, "").getLong("remainingMs") <= 10_000);
+        JsonObject grant = expect(200, "PUT", LOCK, keep, KEY);
         assertTrue(expect(200, "GET", session, "").getLong("remainingMs") > 10_000);
-        release(expect(200, "PUT", LOCK, keep, KEY));
+        release(grant);
+    }
+
+    @Test
+    void aWaitThatAnOperatorEndsDoesNotBeginAgain() throws IOException {
+        JsonObject held = expect(200, "PUT", LOCK, LEASE);
+        Wire waiting = begin("PUT", LOCK, WAIT);
+        awaitWaiter(0);
+        JsonObject waiter = expect(200, "GET", LOCK, "").getJsonArray("waiters").getJsonObject(0);
+        expect(204, "DELETE", "/v1/sessions/" + waiter.getString("session"), "");
+        reply(409, waiting);
+        release(held);
     }
 
     @Test

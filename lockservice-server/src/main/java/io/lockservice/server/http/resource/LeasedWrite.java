@@ -36,6 +36,9 @@ public final class LeasedWrite {
     /** A session can end just when a retry joins it, because the first attempt has hung up. The retry then opens another. */
     private static final int MOST_TRIES = 3;
 
+    private static final Problem UNCONFIRMED = new Problem(
+            ProblemCode.TIMED_OUT, "the leader has not confirmed the lease in time; send the same request again");
+
     private static final int RANDOM_CHARS = 22;
     private static final RandomIds IDS = new RandomIds();
 
@@ -92,7 +95,6 @@ public final class LeasedWrite {
                 leaseMs,
                 SessionOrigin.stored(
                         Map.of(), exchange.clientHost(), exchange.caller().address()));
-        Runnable again = () -> run(write, done);
         exchange.command(open, Reply.SessionOpened.class, (ignored, opened) -> {
             String session = opened.session();
             exchange.session().useImplicit(session);
@@ -100,10 +102,17 @@ public final class LeasedWrite {
             Request request = write.apply(spentMs());
             exchange.attempt(request, answer -> {
                 stopRenewing.run();
-                if (answer.reply() instanceof Reply.Failed failed) {
-                    endIfUnused(session, failed.problem(), () -> refuse(request, answer, failed.problem(), again));
+                if (!(answer.reply() instanceof Reply.Failed failed)) {
+                    if (!exchange.caller().hasValidCredentials()) {
+                        // The keep-alive is about to be refused.
+                        exchange.header("Lockservice-Outcome", "unknown");
+                    }
+                    Runnable lost = () -> exchange.fail(answer, Problem.sessionExpired(session), request);
+                    renew(session, (kept, lease) -> done.accept(answer, lease), lost);
+                } else if (failed.problem().code() == ProblemCode.SESSION_EXPIRED && tries < MOST_TRIES) {
+                    run(write, done);
                 } else {
-                    renew(session, (kept, lease) -> done.accept(answer, lease), again);
+                    endIfUnused(session, failed.problem(), () -> exchange.fail(answer, failed.problem(), request));
                 }
             });
         });
@@ -116,24 +125,20 @@ public final class LeasedWrite {
             if (answer.reply() instanceof Reply.KeptAlive kept) {
                 long nowMs = spentMs();
                 long leftMs = sentMs + Math.max(0, kept.waitedMs()) + kept.remainingMs() - nowMs;
-                if (leftMs < kept.remainingMs() / 2 && tries++ < MOST_TRIES) {
+                if (leftMs > kept.remainingMs() / 2) {
+                    done.accept(answer, new Lease(session, leaseMs, nowMs, leftMs));
+                } else if (tries++ < MOST_TRIES) {
                     // The answer was slow, as during an election.
                     renew(session, done, ended);
                 } else {
-                    done.accept(answer, new Lease(session, leaseMs, nowMs, Math.max(0, leftMs)));
+                    exchange.fail(answer, UNCONFIRMED);
                 }
+            } else if (((Reply.Failed) answer.reply()).problem().code() == ProblemCode.SESSION_EXPIRED) {
+                ended.run();
             } else {
-                refuse(keepAlive(session), answer, ((Reply.Failed) answer.reply()).problem(), ended);
+                exchange.fail(answer, UNCONFIRMED);
             }
         });
-    }
-
-    private void refuse(Request request, Answer answer, Problem problem, Runnable again) {
-        if (problem.code() == ProblemCode.SESSION_EXPIRED && tries < MOST_TRIES) {
-            again.run();
-        } else {
-            exchange.fail(answer, problem, request);
-        }
     }
 
     /**

@@ -313,7 +313,7 @@ paths:
               schema: {$ref: '#/components/schemas/Queued'}
               example: {queued: true, position: 1}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
-        '409': {$ref: '#/components/responses/Problem', description: '`lock-held`, `lock-delayed`, `deadlock` or `not-a-directory`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`lock-held`, `lock-delayed`, `deadlock`, `not-a-directory` or `not-held`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}
     get:
