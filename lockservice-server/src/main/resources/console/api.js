@@ -107,6 +107,17 @@ export const getBytes = async (path, signal) =>
 /** Posts a request that changes nothing, such as a dry run, and returns the JSON of its reply. */
 export const ask = async (path, json, signal) => (await answered('POST', path, {json, signal})).json();
 
+/**
+ * Reads again what a dialog has shown, for a change that takes no such condition. Throws what `objection` returns for the reply of
+ * `reading`, if that is a text. If the cell refuses the read, it also judges the change.
+ */
+export async function recheck(reading, objection) {
+    const now = await reading.catch(failed => (failed.isFinal ? undefined
+        : Promise.reject(new Error('The change was not sent, because the cell did not answer. Try again.'))));
+    const changed = now && objection(now);
+    if (changed) throw new Error(`${changed} Cancel, and look at it again.`);
+}
+
 /** `crypto.randomUUID` is missing in a page that came over plain HTTP. */
 const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 

@@ -1,9 +1,9 @@
 // The dialogs that make a directory and delete a node.
 
 import {html, useState} from './htm.js';
-import {get, getPart, inUrl} from './api.js';
+import {get, getPart, inUrl, recheck} from './api.js';
 import {keepsHistory} from './keeping.js';
-import {useLive, useOnce} from './live.js';
+import {useOnce} from './live.js';
 import {byWhom, isAudited, lastPart, leafFault, onlyIf, versionOf} from './nodes.js';
 import {Confirmation, Field, plural} from './parts.js';
 
@@ -25,18 +25,34 @@ function whyNotDeleted({code, problem}) {
         : 'It has been deleted already.';
 }
 
-/** `node` is as it was when the user chose to delete it. A file that has changed since then stays. */
+/** How many locks below a node the dialog compares. */
+const LOCKS = 200;
+
+const isSameHold = (one, other) => one.name === other.name && one.holders[0]?.token === other.holders[0]?.token;
+
+/** `node` is as it was when the user chose to delete it. It stays if its content, its children or a holder of a lock have changed. */
 export function Deletion({node, done, closed}) {
     const [typed, setTyped] = useState('');
-    const {data} = useLive(signal => getPart(`v1/locks?prefix=${encodeURIComponent(node.name)}&limit=1`, 'entries=1', signal), 5_000);
+    const readLocks = signal => getPart(`v1/locks?prefix=${encodeURIComponent(node.name)}&limit=${LOCKS}`, 'entries=1', signal);
+    const {data} = useOnce(readLocks);
     const lock = data?.locks[0];
     const {data: past} = useOnce(signal => get(`v1/history${inUrl(node.name)}?limit=1`, signal));
     const leaf = lastPart(node.name);
     const isTree = node.childCount > 0;
     const path = `v1/nodes${inUrl(node.name)}${isTree ? '?recursive=true' : ''}`;
+    const check = async () => {
+        await recheck(readLocks(), ({locks}) => {
+            const taken = locks.find(each => !data?.locks.some(seen => isSameHold(seen, each)));
+            return taken && `Nothing was deleted, because the lock ${taken.name} has a new holder.`;
+        });
+        if (isTree) {
+            await recheck(get(`v1/nodes${inUrl(node.name)}`), now => now.childGeneration !== node.childGeneration
+                && 'Nothing was deleted, because something was created or deleted in it.');
+        }
+    };
     return html`
         <${Confirmation} isAudited=${isAudited(node.name) || lock !== undefined} label="Delete" title=${`Delete this ${node.kind}?`}
-            objection=${isTree && typed !== leaf ? `Type ${leaf} to delete this ${node.kind}.` : ''} explain=${whyNotDeleted}
+            objection=${isTree && typed !== leaf ? `Type ${leaf} to delete this ${node.kind}.` : ''} check=${check} explain=${whyNotDeleted}
             request=${['DELETE', path, undefined, onlyIf(versionOf(node))]} done=${done} closed=${closed}>
             <p class="name">${node.name}</p>
             <p>${isTree && `This also deletes the ${plural(node.childCount, 'node')} in it, and everything further below. `}

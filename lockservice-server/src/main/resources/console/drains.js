@@ -1,6 +1,7 @@
 // The dialogs that drain an instance and undo that, and who gets them.
 
 import {html, useState} from './htm.js';
+import {get, recheck} from './api.js';
 import {Confirmation, Field} from './parts.js';
 import {servicesOf, useIsNamed} from './user.js';
 
@@ -26,8 +27,11 @@ export function Drain({service, id, drain, isAbsent, isLastUp, done, closed}) {
         // The reply decides, because the drain may have changed since the user chose it.
         const undone = ({drained, reason}) => done(drained ? `${id} stays drained, because its team's drain is back${reason ? `: ${reason}` : '.'}`
             : `The drain of ${id} is undone.`);
+        const check = () => recheck(get(servicePath(service, id)), ({drain: now}) => now
+            && ['since', 'by', 'reason'].some(field => now[field] !== drain[field])
+            && `Nothing was undone, because ${now.by || 'an operator'} has drained it again.`);
         return html`<${Confirmation} isHarmless label=${actionOn(drain)} title=${`Undo the drain of ${id}?`}
-            request=${['DELETE', path]} done=${undone} closed=${closed}>
+            request=${['DELETE', path]} check=${check} done=${undone} closed=${closed}>
             <p>${typeof drain.teamReason === 'string' ? `It stays drained, because its team's drain comes back${drain.teamReason ? `: ${drain.teamReason}` : '.'}`
                 : 'It gets traffic again whenever it is registered and up.'}</p><//>`;
     }

@@ -104,7 +104,8 @@ function Versions({cell, user, name}) {
             <p class="choices"><a class="button" href=${`#/names${inUrl(name)}`}>Show it as it is now</a>
                 ${data && mayChange && html`
                     <button type="button" onClick=${() => open(RuleChange, 'The rule is set.', {rule: data.rule})}>Set the rule</button>
-                    ${isFile && html`<button type="button" class="danger" onClick=${() => open(Erasure, 'The history is erased.')}>Erase the history</button>`}`}</p>
+                    ${isFile && pages.number === 1 && html`<button type="button" class="danger"
+                        onClick=${() => open(Erasure, 'The history is erased.', {newest: data.versions[0].revision})}>Erase the history</button>`}`}</p>
         </div>
         ${outcome && html`<${Outcome} text=${outcome} />`}
         <${Problem} problem=${problem} />

@@ -4,7 +4,7 @@ import {html, useState} from './htm.js';
 import {get, getPart, inUrl} from './api.js';
 import {Below, directoryOf} from './below.js';
 import {useLive, usePages} from './live.js';
-import {Action, Badge, Filter, Lease, Machine, NameLink, Problem, count, duration, machineOf, plural} from './parts.js';
+import {Badge, Confirmation, Filter, Lease, Machine, NameLink, Problem, count, duration, machineOf, plural} from './parts.js';
 import {Table} from './table.js';
 import {useIsNamed} from './user.js';
 
@@ -85,7 +85,26 @@ async function look(name, signal) {
 
 const Rest = ({shown, total}) => total > shown.length && html`<p class="quiet">These are the first ${count(shown.length)} of ${count(total)}.</p>`;
 
+const whyNotReleased = ({code}) => (code === 'not-held'
+    ? 'Nothing was released, because the lock has passed on or is free. Cancel, and look at it again.' : undefined);
+
+/** `lock` is as it was when the user chose to release it. The request names tokens, so later holders keep the lock. */
+function Release({name, lock: {holders, holderCount}, done, closed}) {
+    const [chosen, setChosen] = useState(holders);
+    const choice = holder => html`<label class="choice"><input type="checkbox" checked=${chosen.includes(holder)}
+        onChange=${event => setChosen(event.target.checked ? [...chosen, holder] : chosen.filter(each => each !== holder))}
+        />${described(holder)}, token ${holder.token}</label>`;
+    return html`
+        <${Confirmation} label="Release by force" title="Release this lock by force?" explain=${whyNotReleased} done=${done} closed=${closed}
+            objection=${chosen.length === 0 ? 'Choose at least one holder.' : ''}
+            request=${['DELETE', `v1/locks${inUrl(name)}?force=true${chosen.map(each => `&token=${each.token}`).join('')}`]}>
+            ${holders.length > 1 && holders.map(choice)}
+            <${Rest} shown=${holders} total=${holderCount} />
+            <p>${holders.length > 1 ? 'The chosen holders' : described(holders[0])} may still write for a moment to what the lock protects.</p><//>`;
+}
+
 function Lock({cell, user, name}) {
+    const [chosen, setChosen] = useState();
     const [released, setReleased] = useState();
     const {data: lock, problem, reload} = useLive(async signal => {
         const seen = await look(name, signal);
@@ -102,11 +121,7 @@ function Lock({cell, user, name}) {
     return html`
         <p class="trail"><a href="#/locks">Locks</a></p>
         <div class="title"><h1 class="name">${name}</h1>
-            ${isHeld && mayForce && html`
-                <${Action} label="Release by force" title="Release this lock by force?" done=${done}
-                    request=${['DELETE', `v1/locks${inUrl(name)}?force=true`]}>
-                    <p>${lock.holders.map(described).join(', ')} may still write for a moment
-                        to what the lock protects.</p><//>`}
+            ${isHeld && mayForce && html`<button type="button" class="danger" onClick=${() => setChosen(lock)}>Release by force</button>`}
         </div>
         <p role="status">${released && html`<span class="note good">Released. It was held by
             ${' '}${released.map(described).join(', ') || 'nobody'}.</span>`}</p>
@@ -122,7 +137,7 @@ function Lock({cell, user, name}) {
                 ['For', holder => duration(holder.heldMs), 'number', holder => holder.heldMs],
                 ['Lease left', holder => html`<${Lease} session=${lock.sessions.get(holder.session)} />`, '',
                     holder => lock.sessions.get(holder.session)?.remainingMs],
-                ['Token', holder => count(holder.token), 'number', holder => holder.token],
+                ['Token', holder => holder.token, 'number', holder => holder.token],
                 ['Note', holder => holder.note, 'note', holder => holder.note],
             ]} />`}
             <${Rest} shown=${lock.holders} total=${lock.holderCount} />
@@ -135,5 +150,6 @@ function Lock({cell, user, name}) {
                 ['Waits for', waiter => duration(waiter.waitedMs), 'number', waiter => waiter.waitedMs],
             ]} />
             <${Rest} shown=${lock.waiters} total=${lock.waiterCount} />
-            ${!lock.isGone && html`<p><a href=${`#/names${inUrl(name)}`}>Show the file</a></p>`}`}`;
+            ${!lock.isGone && html`<p><a href=${`#/names${inUrl(name)}`}>Show the file</a></p>`}`}
+        ${chosen && html`<${Release} key="dialog" name=${name} lock=${chosen} done=${done} closed=${() => setChosen(undefined)} />`}`;
 }

@@ -31,6 +31,13 @@ public record Problem(ProblemCode code, String detail, Extras extras) {
         return new Problem(ProblemCode.NO_SUCH_NODE, "there is no node '" + name + "'; make it first");
     }
 
+    /** The refusal of a forced release whose holds have all ended. */
+    public static Problem tokensNotHeld(Name name) {
+        return new Problem(
+                ProblemCode.NOT_HELD,
+                "nothing was released: no holder of '" + name + "' has such a token; look at the lock again");
+    }
+
     /** A {@link ProblemCode#SESSION_EXPIRED} about {@code session}. */
     public static Problem sessionExpired(String session) {
         return new Problem(

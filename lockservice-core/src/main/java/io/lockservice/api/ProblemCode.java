@@ -79,7 +79,7 @@ public enum ProblemCode {
             409,
             Decided.BY_STATE_MACHINE,
             "The lock is not held by this session",
-            "A session can release only locks that it holds or waits for."),
+            "A session can release only locks that it holds or waits for. A forced release gets this if no holder has one of its tokens."),
     NODE_EXISTS(
             409, Decided.BY_STATE_MACHINE, "The node exists", "Use another name, or write to the node that is there."),
     NOT_EMPTY(

@@ -273,8 +273,22 @@ public sealed interface Request {
     /** Releases the lock that the call's session holds, or removes its queue entry. */
     record Release(Name name) implements Write, OfNode {}
 
-    /** Revokes a lock from all its holders, and ends its lock-delays. Waiters stay in the queue. Meant for operators. */
-    record ForceRelease(Name name) implements Write, OfNode {}
+    /**
+     * Revokes a lock from its holders, and ends their lock-delays. Waiters stay in the queue. Meant for operators.
+     *
+     * @param tokens selects the holds and lock-delays, and at least one of them must exist. An empty list selects all
+     */
+    record ForceRelease(Name name, List<Long> tokens) implements Write, OfNode {
+        /** Copies the list. */
+        public ForceRelease {
+            tokens = List.copyOf(tokens);
+        }
+
+        /** Revokes the lock from whoever holds it. */
+        public ForceRelease(Name name) {
+            this(name, List.of());
+        }
+    }
 
     /**
      * Reads a lock with at most {@code entries} holders and at most as many waiters. If {@code entries} is 0, the request reads all of

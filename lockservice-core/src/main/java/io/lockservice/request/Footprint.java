@@ -74,7 +74,7 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case ACQUIRE -> acquire(it, (Request.Acquire) request);
             // A session may release what it holds, also if it has lost its right since.
             case RELEASE -> it.needs(List.of()).may(Action.UNLOCK);
-            case FORCE_RELEASE -> it.needs(TO_CHANGE).may(Action.UNLOCK_ALL);
+            case FORCE_RELEASE, FORCE_RELEASE_OF_TOKENS -> it.needs(TO_CHANGE).may(Action.UNLOCK_ALL);
             case WRITE_FILE -> writeFile(it, (Request.WriteFile) request);
             case CREATE_FILE -> createFile(it, (Request.CreateFile) request);
             case UPDATE_FILE, RAISE_COUNTS -> updateFile(it, (Request.Edit) request);

@@ -14,6 +14,7 @@ import static io.lockservice.request.RequestKind.Group.WRITE;
 import static io.lockservice.wire.Feature.ACL_QUESTIONS;
 import static io.lockservice.wire.Feature.CLOSING;
 import static io.lockservice.wire.Feature.DESCENDANTS;
+import static io.lockservice.wire.Feature.FORCED_TOKENS;
 import static io.lockservice.wire.Feature.HISTORY;
 import static io.lockservice.wire.Feature.LEDGERS;
 import static io.lockservice.wire.Feature.LEVELS;
@@ -41,6 +42,7 @@ public enum RequestKind {
     ACQUIRE(Request.Acquire.class, 4, null, LOCK, ANYBODY, null),
     RELEASE(Request.Release.class, 5, null, LOCK, ANYBODY, null),
     FORCE_RELEASE(Request.ForceRelease.class, 6, null, LOCK, AUTHENTICATED, "force-release"),
+    FORCE_RELEASE_OF_TOKENS(Request.ForceRelease.class, 80, FORCED_TOKENS, LOCK, AUTHENTICATED, "force-release"),
     WRITE_FILE(Request.WriteFile.class, 7, null, WRITE, ANYBODY, null),
     MAKE_DIRECTORY(Request.MakeDirectory.class, 8, null, WRITE, ANYBODY, null),
     DELETE_NODE(Request.DeleteNode.class, 9, null, WRITE, ANYBODY, null),
@@ -163,6 +165,9 @@ public enum RequestKind {
             return GET_PART_OF_LOCK;
         } else if (request instanceof Request.ListLocks list && (list.entries() > 0 || list.contended())) {
             return LIST_PARTS_OF_LOCKS;
+        } else if (request instanceof Request.ForceRelease force
+                && !force.tokens().isEmpty()) {
+            return FORCE_RELEASE_OF_TOKENS;
         }
         return Check.present(BY_TYPE.get(request.getClass()), "each request has a row in RequestKind");
     }

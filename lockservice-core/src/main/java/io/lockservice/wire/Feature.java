@@ -143,6 +143,9 @@ public enum Feature {
     /** After an ephemeral write, the ephemeral file of another session belongs to the writer. */
     EPHEMERAL_TAKEOVER(10, Feature.NO_RULES, Start.AFTER_FINISH),
 
+    /** A forced release can name the tokens of the holds that it ends. */
+    FORCED_TOKENS(10, Feature.NO_RULES, Start.AFTER_FINISH),
+
     /** A call can ask for the files view, in which a node that exists only for locks is missing. */
     FILES_VIEW(10, Feature.NO_RULES, Start.AFTER_FINISH);
 

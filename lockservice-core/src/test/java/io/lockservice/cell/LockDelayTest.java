@@ -180,6 +180,21 @@ class LockDelayTest {
     }
 
     @Test
+    void aForcedReleaseEndsOnlyTheDelaysOfItsTokens() {
+        long named = delayed("a", SHARED).token();
+        long other = delayed("b", SHARED).token();
+        expire("a");
+        expire("b");
+
+        assertEquals(
+                new Reply.ForceReleased(List.of()),
+                cell.call(new Request.ForceRelease(name("lock"), List.of(named, named))));
+
+        assertFalse(cell.machine.isDelayed(name("lock"), named));
+        assertTrue(cell.machine.isDelayed(name("lock"), other));
+    }
+
+    @Test
     void anOperatorMayOverrideTheDelay() {
         delayed("a", EXCLUSIVE);
         acquire("b", EXCLUSIVE, 1_000);

@@ -102,7 +102,7 @@ public final class RandomCalls {
         weigh(1, () -> new Request.CloseSession(oneIn(2) ? own : session(), oneIn(2) ? 500 : 0));
         weigh(7, () -> acquire(oneIn(3) ? 0 : number(1_000), oneIn(5)));
         weigh(2, this::release);
-        weigh(1, () -> new Request.ForceRelease(name()));
+        weigh(1, this::forceRelease);
         weigh(3, this::writeFile);
         weigh(2, this::edit);
         weigh(1, () -> new Request.Register(name(), content()));
@@ -415,6 +415,14 @@ public final class RandomCalls {
             sequencers.add(node.grant(any(node.lock().holders())).sequencer());
         }
         return sequencers.get(oneIn(10) ? random.nextInt(sequencers.size()) : sequencers.size() - 1);
+    }
+
+    private Request.Write forceRelease() {
+        Name name = name();
+        return machine.level().has(Feature.FORCED_TOKENS) && oneIn(2)
+                ? new Request.ForceRelease(
+                        name, List.of(sequencerOf(name).token(), sequencer().token()))
+                : new Request.ForceRelease(name);
     }
 
     private Sequencer sequencer() {

@@ -182,6 +182,9 @@ final class Drawn implements Observer, ChosenLog.Reader {
                             && before != null
                             && !before.equals(written.stat().owner()));
         }
+        use(
+                Feature.FORCED_TOKENS,
+                request instanceof Request.ForceRelease force && !force.tokens().isEmpty());
         use(Feature.RAISED_COUNTS, request instanceof Request.RaiseCounts);
         use(
                 Feature.HISTORY_NOTES,

@@ -118,6 +118,15 @@ public final class LockApi {
         return ApiCall.of(Operation.delete(Paths.lock(name)), Forced.class).query("force", true);
     }
 
+    /** Takes the lock from the holders with these tokens, or from all if there are no tokens. A cell before version 10 refuses tokens. */
+    public static ApiCall<Forced> releaseByForce(String name, long... tokens) {
+        ApiCall<Forced> call = releaseByForce(name);
+        for (long token : tokens) {
+            call = call.query("token", token);
+        }
+        return call;
+    }
+
     public static ApiCall<Validity> checkSequencer(String sequencer) {
         return ApiCall.of(Operation.checkSequencer(sequencer), Validity.class);
     }

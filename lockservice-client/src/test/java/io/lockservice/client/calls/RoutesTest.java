@@ -56,6 +56,7 @@ final class RoutesTest {
             Map.entry(Integer.class, 1),
             Map.entry(long.class, 1L),
             Map.entry(Long.class, 1L),
+            Map.entry(long[].class, new long[] {1}),
             Map.entry(byte[].class, new byte[1]),
             Map.entry(List.class, List.of("x")),
             Map.entry(Map.class, Map.of("x", "y")),

@@ -80,6 +80,17 @@ class LockCommandsTest extends CommandTest {
     }
 
     @Test
+    void aForcedReleaseCanNameItsHolder() {
+        String stuck =
+                Long.toString(held(session(12_000), LockOptions.exclusive()).token());
+        assertTrue(
+                run("release", "--force", "--token", stuck, NAME).done().out().contains("with token " + stuck));
+
+        held(session(12_000), LockOptions.exclusive());
+        run("release", "--force", "--token", stuck, NAME).failed(1, "not-held");
+    }
+
+    @Test
     void permitsAreThoseOfTheSemaphoreInJava() throws Exception {
         Path got = directory.resolve("got");
         String script = "echo $LOCKSERVICE_LOCK $LOCKSERVICE_TOKEN >> " + got + "; exec sleep 600";

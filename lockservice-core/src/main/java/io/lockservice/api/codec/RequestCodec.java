@@ -93,6 +93,8 @@ public final class RequestCodec {
                         acquire.reclaim(),
                         Values::writeSequencer);
             }
+            case FORCE_RELEASE_OF_TOKENS ->
+                Fields.list(out, ((Request.ForceRelease) request).tokens(), WireWriter::number);
             case WRITE_FILE -> {
                 Request.WriteFile write = (Request.WriteFile) request;
                 Values.content(out, write.content());
@@ -271,6 +273,8 @@ public final class RequestCodec {
                         Fields.optional(in, Values::readSequencer));
             case RELEASE -> new Request.Release(Fields.name(in));
             case FORCE_RELEASE -> new Request.ForceRelease(Fields.name(in));
+            case FORCE_RELEASE_OF_TOKENS ->
+                new Request.ForceRelease(Fields.name(in), Fields.list(in, WireReader::number));
             case WRITE_FILE ->
                 new Request.WriteFile(
                         Fields.name(in), Values.content(in), Values.readCondition(in), in.bool(), in.bool());

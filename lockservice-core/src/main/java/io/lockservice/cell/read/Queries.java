@@ -98,6 +98,7 @@ public final class Queries {
                     ACQUIRE,
                     RELEASE,
                     FORCE_RELEASE,
+                    FORCE_RELEASE_OF_TOKENS,
                     RAISE_REVISION,
                     SET_HISTORY_RULE,
                     REMOVE_HISTORY_RULE,

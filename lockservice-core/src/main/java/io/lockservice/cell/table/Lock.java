@@ -290,8 +290,8 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         return InvalidSequencer.RELEASED;
     }
 
-    /** The tokens of the holders ascend. */
-    private @Nullable Hold holdWith(long token) {
+    /** The hold with this token, or null. The search relies on ascending tokens. */
+    public @Nullable Hold holdWith(long token) {
         int low = 0;
         int high = holders.size();
         while (low < high) {

@@ -315,6 +315,7 @@ public final class Execution {
                         handles.completed((Request.Acquire) request, call), sessionOf(call), call.actor(), change);
             case RELEASE -> locks.release(((Request.Release) request).name(), sessionOf(call), change);
             case FORCE_RELEASE -> locks.forceRelease(((Request.ForceRelease) request).name(), change);
+            case FORCE_RELEASE_OF_TOKENS -> locks.forceReleaseOfTokens((Request.ForceRelease) request, change);
             case WRITE_FILE -> writeFile((Request.WriteFile) request, call, change);
             case CREATE_FILE, UPDATE_FILE, RAISE_COUNTS -> edits.edit((Request.Edit) request, call.session(), change);
             case REGISTER -> nodes.register((Request.Register) request, sessionOf(call), change);

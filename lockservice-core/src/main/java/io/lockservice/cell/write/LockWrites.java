@@ -10,6 +10,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
+import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.Elapsed;
@@ -18,6 +19,7 @@ import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.wire.Feature;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Acquires and releases locks, and manages the queues (Burrows, section 2.4). */
@@ -204,6 +206,36 @@ final class LockWrites {
         for (Lock.Delay delay : node.lock().delays()) {
             state.endDelay(name, delay, change);
         }
+        state.settle(name, change);
+        return new Reply.ForceReleased(holders);
+    }
+
+    /** A named holder may have expired since the caller looked. Its lock-delay then ends, as if the request had come before that. */
+    Reply forceReleaseOfTokens(Request.ForceRelease request, Change change) {
+        Name name = request.name();
+        Node node = state.namespace().find(name);
+        if (node == null) {
+            return new Reply.Failed(Problem.tokensNotHeld(name));
+        }
+        List<Long> tokens = request.tokens().stream().distinct().sorted().toList();
+        List<Lock.Hold> holds = tokens.stream()
+                .map(node.lock()::holdWith)
+                .filter(Objects::nonNull)
+                .toList();
+        List<Lock.Delay> delays = tokens.stream()
+                .map(node.lock()::delayOf)
+                .filter(Objects::nonNull)
+                .toList();
+        if (holds.isEmpty() && delays.isEmpty()) {
+            return new Reply.Failed(Problem.tokensNotHeld(name));
+        }
+        List<Reply.Holder> holders = state.holders(holds, Elapsed.UNKNOWN);
+        for (Lock.Hold hold : holds) {
+            state.endHold(name, hold, InvalidSequencer.RELEASED, change);
+            change.tell(
+                    hold.session(), new SessionEvent.LockLost(name.path(), hold.token(), InvalidSequencer.RELEASED));
+        }
+        delays.forEach(delay -> state.endDelay(name, delay, change));
         state.settle(name, change);
         return new Reply.ForceReleased(holders);
     }

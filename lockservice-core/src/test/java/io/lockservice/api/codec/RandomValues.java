@@ -86,6 +86,7 @@ public final class RandomValues {
                         maybe(this::sequencer)),
                 () -> new Request.Release(name()),
                 () -> new Request.ForceRelease(name()),
+                () -> new Request.ForceRelease(name(), List.of(number(), number())),
                 () -> new Request.WriteFile(name(), content(), condition(), random.nextBoolean(), random.nextBoolean()),
                 () -> new Request.Register(name(), content()),
                 () -> new Request.CreateFile(

@@ -126,9 +126,7 @@ final class RandomRequests {
             case 0, 1, 2, 3, 4 -> acquire(true);
             case 5 -> {
                 Name name = name();
-                yield revision % 4 == 0
-                        ? new Request.RaiseRevision(name, revision + 1_000_000)
-                        : new Request.ForceRelease(name);
+                yield revision % 4 == 0 ? new Request.RaiseRevision(name, revision + 1_000_000) : forceRelease(name);
             }
             case 6 -> new Request.Register(SERVICE.child(oneOf("i", "j")), content());
             case 7, 8 -> setAcl(name());
@@ -171,11 +169,19 @@ final class RandomRequests {
         };
     }
 
+    /** Tokens are of the same version as the files view. This draws no number, so that recorded seeds keep their runs. */
+    private Request forceRelease(Name name) {
+        return hasFilesView && revision % 2 == 1
+                ? new Request.ForceRelease(
+                        name, sequencers.stream().map(Sequencer::token).toList())
+                : new Request.ForceRelease(name);
+    }
+
     /** A request that a client can make through a handle of {@code name}. */
     Request throughHandle(Name name) {
         return switch (random.nextInt(8)) {
             case 0, 1 -> acquire(name, oneOf(LockMode.values()), true, null);
-            case 2 -> oneIn(3) ? new Request.ForceRelease(name) : new Request.Release(name);
+            case 2 -> oneIn(3) ? forceRelease(name) : new Request.Release(name);
             case 3 -> writeFile(name);
             case 4 -> new Request.DeleteNode(name, random.nextBoolean(), condition());
             case 5 -> setAcl(name);

@@ -116,6 +116,9 @@ public record AuditDescription(String action, String target, String reason, Map<
         if (operation.request() instanceof Request.SetHistoryRule set) {
             return audited.with("versions", set.rule().versions())
                     .with("keepMs", set.rule().keepMs());
+        } else if (operation.request() instanceof Request.ForceRelease force
+                && !force.tokens().isEmpty()) {
+            return audited.with("tokens", force.tokens());
         }
         NamedAcls acls = operation.acls();
         if (acls == null) {

@@ -185,6 +185,39 @@ final class LockContractTest extends ContractTest {
     }
 
     @Test
+    void aForcedReleaseWithTokensSparesOtherHoldersAndTheNextOne() {
+        String lock = unique("named");
+        String stuck = open();
+        JsonObject first = granted(lock, stuck, SHARED);
+        JsonObject second = granted(lock, open(), SHARED);
+        String next = open();
+        assertEquals(
+                202, acquire(lock, next, "{\"waitMs\":1,\"keepPlace\":true}").status());
+        String one = lock(lock) + "?force=true&token=" + first.getLong("token");
+        String both = one + "&token=" + second.getLong("token");
+
+        assertEquals(1, send("DELETE", one, "").list("released").size());
+        assertEquals(invalid("released"), check(first));
+        assertTrue(typesTold(stuck).contains("lock-lost"));
+        assertTrue(check(second).getBoolean("valid"));
+
+        assertEquals(1, send("DELETE", both, "").list("released").size());
+        assertEquals("409 not-held", send("DELETE", both, "").outcome());
+        assertEquals(true, release(lock, next).json().getBoolean("released"));
+        assertEquals("409 not-held", send("DELETE", both, "").outcome());
+    }
+
+    @Test
+    void aTokenIsNeverIgnored() {
+        for (String query : List.of(
+                "token=1", "force=true&token=", "force=true&token=1,234", "force=true" + "&token=1".repeat(101))) {
+            assertEquals(
+                    "400 bad-request token",
+                    send("DELETE", lock("any") + "?" + query, "").outcome());
+        }
+    }
+
+    @Test
     void aForcedReleaseOfAFreeLockReleasesNobody() {
         // "A forced release of a free lock is {"released":[]}"
         String file = unique("free");

@@ -219,6 +219,7 @@ final class UpgradeTest {
                 cell.awaitCell(now -> now.path("id").isTextual()).get("id").asText();
         writeSetting("before the finish");
         assertEarlierVersion(release, written);
+        assertForcedReleasesKeepToTheirTokens(release);
         // This version has its own rules for locks. Version 1 must still be able to read them.
         assertEquals(200, lock("/ls/local/jobs/nightly", session()).status());
         assertEquals(
@@ -236,6 +237,38 @@ final class UpgradeTest {
                         .status());
         assertRollbackAfterTheFinish();
         assertEquals(cellId, cell.awaitCell(now -> true).get("id").asText());
+    }
+
+    private void assertForcedReleasesKeepToTheirTokens(Release release) throws Exception {
+        String path = "/v1/locks/ls/local/forced";
+        String force = path + "?force=true&token=";
+        String stuck = force + lock("/ls/local/forced", session()).json().get("token");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertEquals(
+                    1,
+                    client.ask("DELETE", stuck, null, NO_BODY, "forced")
+                            .json()
+                            .path("released")
+                            .size());
+        }
+        byte[] shared = "{\"mode\":\"shared\"}".getBytes(StandardCharsets.UTF_8);
+        String one = force + client.ask("PUT", path, session(), shared).json().get("token");
+        String both = one + "&token="
+                + client.ask("PUT", path, session(), shared).json().get("token");
+        assertEquals(
+                "not-held",
+                client.ask("DELETE", stuck, null, NO_BODY).json().path("code").asText());
+        if (!Feature.FORCED_TOKENS.isKnownTo(release.version())) {
+            assertEquals(
+                    "replica-too-old",
+                    client.ask("DELETE", one, null, NO_BODY).json().path("code").asText());
+        }
+        assertEquals(
+                2,
+                client.ask("DELETE", both, null, NO_BODY)
+                        .json()
+                        .path("released")
+                        .size());
     }
 
     private long writeSetting(String text) throws Exception {

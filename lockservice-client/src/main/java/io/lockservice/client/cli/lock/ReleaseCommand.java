@@ -1,6 +1,8 @@
 package io.lockservice.client.cli.lock;
 
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
@@ -27,6 +29,14 @@ public final class ReleaseCommand extends CellCommand {
     @Option(names = "--force", description = "required, because the lock belongs to someone else")
     private boolean force;
 
+    @Option(
+            names = "--token",
+            paramLabel = "NUMBER",
+            description =
+                    "with --force: only from the holder with this token, as `lockctl locks` shows it; can be repeated."
+                            + " Default: from whoever holds the lock by then")
+    private long[] tokens = {};
+
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
@@ -40,19 +50,35 @@ public final class ReleaseCommand extends CellCommand {
         if (!force) {
             throw CommandFailure.usage(
                     "this takes the lock away from a program that relies on it. Check the holder with `lockctl locks "
-                            + name + "`, then add --force");
+                            + name + "`, then add --force and its --token");
         }
-        shell().show(client, reason.on(LockApi.releaseByForce(lock)), forced -> {
-            if (forced.released().isEmpty()) {
-                console().line("the lock was not held");
+        try {
+            shell().show(client, reason.on(LockApi.releaseByForce(lock, tokens)), this::print);
+        } catch (LockServiceException refusal) {
+            if (Problems.isBadField(refusal, "token") && refusal.detail().startsWith("unknown")) {
+                throw CommandFailure.refused(
+                        "cell-too-old",
+                        "nothing was released: the replica runs an earlier version, which cannot check tokens; end the holder's"
+                                + " session with `lockctl sessions SESSION --end`, or leave out --token");
             }
-            for (LockApi.Holder holder : forced.released()) {
-                String who = holder.client().isEmpty() ? "a client without a name" : holder.client();
-                console()
-                        .line(Console.plain("released; it was held by " + who + " with token " + holder.token()
-                                + ExitStatus.at(holder)));
-            }
-        });
+            throw refusal;
+        }
         return ExitStatus.DONE;
+    }
+
+    private void print(LockApi.Forced forced) {
+        if (forced.released().isEmpty()) {
+            console()
+                    .line(
+                            tokens.length == 0
+                                    ? "the lock was not held"
+                                    : "the holder had expired; its lock-delay is over now");
+        }
+        for (LockApi.Holder holder : forced.released()) {
+            String who = holder.client().isEmpty() ? "a client without a name" : holder.client();
+            console()
+                    .line(Console.plain("released; it was held by " + who + " with token " + holder.token()
+                            + ExitStatus.at(holder)));
+        }
     }
 }

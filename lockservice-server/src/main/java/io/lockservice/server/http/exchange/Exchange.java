@@ -77,6 +77,7 @@ public final class Exchange {
     private @Nullable Request refused;
 
     private @Nullable Query query;
+    private @Nullable Sequencer ownFence;
     private boolean isUncounted;
     private @Nullable InFlightRequest wait;
     private @Nullable ReplyTurn turn;
@@ -218,6 +219,11 @@ public final class Exchange {
     /** Parses a sequencer from {@code field} of the body. */
     public Sequencer sequencer(String field, String text) {
         return RequestHeaders.sequencer(text, field, server.cell());
+    }
+
+    /** Fences the next commands of a request that has no sequencer itself. A retry with the same key may have another fence. */
+    public void fenceWith(Sequencer sequencer) {
+        ownFence = sequencer;
     }
 
     /** Why the caller makes the request, or an empty text. */
@@ -403,7 +409,7 @@ public final class Exchange {
                 caller().principal(),
                 session().id(),
                 idempotency(what, from.idempotencyKey()),
-                from.sequencer(),
+                ownFence == null ? from.sequencer() : ownFence,
                 session().handleFor(what),
                 from.actor() == null ? "" : from.actor(),
                 trace(),

@@ -90,6 +90,17 @@ public final class Query {
         return value == null ? missing : Numbers.parse(value, name, min, max);
     }
 
+    /** The positive whole numbers of a parameter that may be given up to {@code most} times. */
+    public List<Long> numbers(String name, int most) {
+        List<String> values = take(name);
+        if (values.size() > most) {
+            throw bad(name, name + " is given more than " + most + " times; send several requests");
+        }
+        return values.stream()
+                .map(each -> Numbers.parse(each, name, 1, Long.MAX_VALUE))
+                .toList();
+    }
+
     /** The parameter {@code principal}, or null if it is missing. */
     public @Nullable String principal() {
         String principal = text("principal");

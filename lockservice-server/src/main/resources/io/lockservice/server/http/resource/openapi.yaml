@@ -345,8 +345,14 @@ paths:
       parameters:
         - name: force
           in: query
-          description: takes the lock from all who hold it. Needs no session. For operators, and principals that the lock's ACL for `change` names
+          description: takes the lock from its holders. Needs no session. For operators, and principals that the lock's ACL for `change` names
           schema: {type: boolean, default: false}
+        - name: token
+          in: query
+          description: >-
+            limits `force` to the holds with these tokens, and to their lock-delays. If all of those have ended, the reply is `not-held`.
+            Without it, `force` hits whoever holds the lock by then
+          schema: {type: array, maxItems: 100, items: {type: integer, format: int64, minimum: 1}}
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -354,7 +360,7 @@ paths:
         - $ref: '#/components/parameters/Reason'
       responses:
         '200':
-          description: The session no longer holds the lock or waits for it. With `force`, nobody holds it, and `released` lists who did.
+          description: The session no longer holds the lock or waits for it. With `force`, `released` lists who has lost it.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -366,8 +372,8 @@ paths:
               examples:
                 released: {value: {released: true}}
                 withdrawn: {value: {withdrawn: true}}
-        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: with `force`, nobody holds the lock, and it has no node'}
-        '409': {$ref: '#/components/responses/Problem', description: '`not-held`'}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: with `force` and no `token`, nobody holds the lock, and it has no node'}
+        '409': {$ref: '#/components/responses/Problem', description: '`not-held` or `replica-too-old`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}
 

@@ -131,22 +131,21 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                 name, mode, waitMs, keepPlace, create, note == null ? "" : note, lockDelayMs, reclaimedSequencer);
     }
 
-    /** Releases the session's lock or removes its queue entry. With {@code force}, takes the lock from all its holders. */
+    /** Releases the session's lock or removes its queue entry. With {@code force}, takes the lock from the named holders, or from all. */
     public void release(Exchange exchange) {
         Query query = exchange.queryOfNode();
         boolean force = query.flag("force");
+        List<Long> tokens = query.numbers("token", ForcedRelease.MAX_TOKENS);
         query.finish();
         Name name = exchange.name();
         if (force) {
             if (!hasTeamRights.getAsBoolean()) {
                 exchange.caller().requireOperatorForNow();
             }
-            Replies.command(
-                    exchange,
-                    new Request.ForceRelease(name),
-                    Reply.ForceReleased.class,
-                    (json, released) -> LockJson.holders(json, "released", released.holders(), replica::originOf));
+            new ForcedRelease(exchange, new Request.ForceRelease(name, tokens), replica::originOf).begin();
             return;
+        } else if (!tokens.isEmpty()) {
+            throw Replies.badField("token", "token is for a forced release; add force=true, or leave it out");
         }
         exchange.session().require();
         Replies.command(

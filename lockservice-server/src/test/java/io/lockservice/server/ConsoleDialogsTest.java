@@ -1,0 +1,169 @@
+package io.lockservice.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.local.LocalCell;
+import io.lockservice.process.Browser;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A dialog acts only on what the user saw when it opened, and tables show what there is to see. */
+@Tag("console")
+class ConsoleDialogsTest {
+    private static LocalCell cell;
+    private static ConsoleCalls calls;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        browser = new Browser(directory);
+        cell = new LocalCell(directory, 1, ConsoleCalls.prepare(directory)).started();
+        calls = new ConsoleCalls(cell);
+        browser.show(1280, 800, "light");
+        calls.logIn(browser, "ada");
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (cell != null) {
+            cell.close();
+        }
+    }
+
+    @AfterEach
+    void noScriptHasFailed() {
+        browser.checkScripts();
+    }
+
+    private static void confirm(String outcome) {
+        browser.type("Reason", "it hangs" + Browser.ENTER);
+        browser.await(outcome);
+    }
+
+    private static void cancel() {
+        browser.dialogButton("Cancel");
+        browser.awaitValue("document.querySelectorAll('dialog').length", "0");
+    }
+
+    @Test
+    void aForcedReleaseSparesTheNextHolder() throws Exception {
+        String stuck = calls.session("stuck", "a");
+        calls.lock("job", stuck, "");
+        calls.lock("job", calls.session("healthy", "b"), "");
+        browser.go("locks/ls/test/job", "healthy");
+        browser.button("Release by force");
+        calls.send("DELETE", "/v1/sessions/" + stuck, "");
+        browser.await("Nobody waits for it.");
+
+        confirm("Nothing was released");
+
+        browser.await("stuck on 127.0.0.1 may still write");
+        assertEquals(1, calls.send("GET", "/v1/locks/ls/local/job", "").getInteger("holderCount"));
+    }
+
+    @Test
+    void anOperatorChoosesAmongSharedHolders() throws Exception {
+        for (String client : new String[] {"reader", "sleeper"}) {
+            calls.send(
+                    "PUT",
+                    "/v1/locks/ls/local/shared",
+                    "{\"mode\":\"shared\"}",
+                    ConsoleCalls.SESSION,
+                    calls.session(client, "a"));
+        }
+        browser.go("locks/ls/test/shared", "sleeper");
+        browser.button("Release by force");
+        browser.toggle("//dialog//label[contains(., 'reader')]/input");
+        browser.check("the choice of holders");
+
+        confirm("It was held by sleeper on 127.0.0.1.");
+
+        calls.awaitAudited("force-release", "/ls/test/shared", "\"tokens\":[");
+    }
+
+    @Test
+    void aDeletionSparesNewChildrenAndNewHolders() throws Exception {
+        calls.send("PUT", "/v1/files/ls/local/tree/seen?parents=true", "text");
+        browser.go("names/ls/test/tree", "seen");
+        browser.button("Delete");
+        calls.send("PUT", "/v1/files/ls/local/tree/late", "");
+        browser.type("to confirm", "tree" + Browser.ENTER);
+        browser.await("something was created or deleted in it");
+
+        String first = calls.session("first", "a");
+        calls.lock("tree/seen", first, "");
+        calls.lock("tree/seen", calls.session("second", "b"), "");
+        browser.go("names/ls/test/tree/seen", "Edit");
+        browser.button("Delete");
+        browser.await("is in use");
+        calls.send("DELETE", "/v1/sessions/" + first, "");
+        confirm("has a new holder");
+
+        cancel();
+        browser.button("Delete");
+        browser.await("is in use");
+        confirm("/ls/test/tree/seen is deleted.");
+    }
+
+    @Test
+    void aLaterDrainIsNotUndone() throws Exception {
+        calls.send("PUT", "/v1/services/db/a/drain", "{\"reason\":\"new fan\",\"absent\":true}");
+        browser.go("services/db", "new fan");
+        browser.button("Undo drain");
+        calls.send("PUT", "/v1/services/db/a/drain", "{\"reason\":\"bad disk\",\"absent\":true}");
+        confirm("ada has drained it again");
+
+        cancel();
+        browser.await("bad disk");
+        browser.button("Undo drain");
+        confirm("The drain of a is undone.");
+    }
+
+    @Test
+    void aLaterVersionAndALaterRuleStay() throws Exception {
+        calls.send("PUT", "/v1/files/ls/local/config/key?parents=true", "1");
+        browser.go("history/ls/test/config/key", "Erase the history");
+        browser.button("Erase the history");
+        calls.send("PUT", "/v1/files/ls/local/config/key", "2");
+        confirm("Nothing was erased");
+
+        cancel();
+        browser.button("Set the rule");
+        calls.send("PUT", "/v1/history-rules/ls/local/config/key", "{\"versions\":77}");
+        confirm("the rule has changed");
+    }
+
+    @Test
+    void aLaptopShowsDetailsAndPrincipalsWhole() throws Exception {
+        String instance = """
+                {"address":"10.0.0.7","port":8080,"tags":["blue"],"weight":2,"metadata":{"zone":"europe-west-1a","version":"2.14.0"}}""";
+        calls.send(
+                "PUT",
+                "/v1/services/web/web-1",
+                instance,
+                ConsoleCalls.SESSION,
+                calls.session("lockctl of deploy, process 123456", "a"));
+        browser.go("services/web", "weight 2");
+        browser.save(Browser.IMAGES.resolve("service-laptop.png"));
+        assertEquals(
+                "0",
+                browser.run(
+                        "const text = document.querySelector('td.brief div'); return text.scrollHeight - text.clientHeight"));
+
+        browser.go("events", "web-1");
+        assertEquals("1", browser.run("""
+                const cell = document.querySelector('[data-heading=Principal] div');
+                cell.innerHTML = '<span>anonymous</span>';
+                return cell.firstChild.getClientRects().length"""));
+        browser.save(Browser.IMAGES.resolve("events-laptop.png"));
+        browser.check("the events");
+    }
+}
