@@ -66,7 +66,7 @@ export function Events({cell, user, below}) {
                 onClick=${() => setHeld(held ? undefined : events)}>Pause</button></div>
         <${Below} cell=${cell} user=${user} page="events" directory=${directory} />
         <${Problem} problem=${problem} />
-        ${directory && html`<${Table} label="Events, the newest first" keyOf=${event => event.id} rows=${found}
+        ${directory && html`<${Table} label="Events, the newest first" kind="events" keyOf=${event => event.id} rows=${found}
             empty=${text ? 'No event here has that in its type, name, client or principal.'
                 : cell.leader === null ? 'Events come when the cell has a leader again.' : 'Nothing has changed yet.'} columns=${[
                 ['What', event => html`<${Badge} level=${LEVELS[event.type]}>${event.type}<//>`, '', event => event.type],

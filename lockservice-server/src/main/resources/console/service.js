@@ -67,7 +67,7 @@ function details({check, weight, metadata}) {
 
 const columnsOf = service => [
     ['Instance', each => html`<a class="name" href=${serviceAddress(service, each.id)}>${each.id}</a>`, 'text', each => each.id],
-    ['Status', each => html`<${Status} instance=${each} />`, 'wide text', each => ORDER.indexOf(each.status)],
+    ['Status', each => html`<${Status} instance=${each} />`, 'status text', each => ORDER.indexOf(each.status)],
     ['Address', each => addressOf(each) && html`<span class="name">${addressOf(each)}</span>`, 'address', addressOf],
     ['Tags', each => each.tags.map(tag => html`<${Badge}>${tag}<//> `), 'tags'],
     ['Details', each => !isAbsent(each) && details(each), 'note brief'],
