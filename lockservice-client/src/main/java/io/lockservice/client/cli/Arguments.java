@@ -26,6 +26,7 @@ record Arguments(List<String> own, List<String> program) {
         CommandSpec command = root;
         int parameters = 0;
         boolean hasEnd = false;
+        String unknown = null;
         for (int at = 0; at < all.size(); at++) {
             String word = all.get(at);
             CommandLine below = command.subcommands().get(word);
@@ -34,11 +35,18 @@ record Arguments(List<String> own, List<String> program) {
             } else if (!hasEnd && word.startsWith("-")) {
                 OptionSpec option = command.optionsMap().get(word);
                 at += option == null ? 0 : option.arity().min();
+                if (unknown == null && !isOption(command, word)) {
+                    unknown = word;
+                }
             } else if (!hasEnd && below != null) {
                 command = below.getCommandSpec();
             } else if (isProgram(command, parameters) || (hasEnd && isProgramAfterFile(command, all.subList(0, at)))) {
                 List<String> program = all.subList(at, all.size());
-                if (!hasEnd) {
+                if (unknown != null && !hasEnd) {
+                    // Nobody knows whether that option takes a value, so the program may begin elsewhere.
+                    throw CommandFailure.usage(
+                            UnknownWords.option(unknown) + "; see `" + command.qualifiedName() + " --help`");
+                } else if (!hasEnd) {
                     program.forEach(new Unmarked(command, word)::check);
                 }
                 return new Arguments(all.subList(0, at), program);
@@ -79,6 +87,12 @@ record Arguments(List<String> own, List<String> program) {
         }
         program.forEach(word -> line.add(word.startsWith("@") ? "@" + word : word));
         return line.toArray(String[]::new);
+    }
+
+    /** The value may be attached, as in {@code --wait=1} and {@code -E0}. */
+    private static boolean isOption(CommandSpec command, String word) {
+        return command.optionsMap().containsKey(word.split("=", 2)[0])
+                || (word.length() > 1 && command.posixOptionsMap().containsKey(word.charAt(1)));
     }
 
     private static boolean isProgram(CommandSpec command, int index) {

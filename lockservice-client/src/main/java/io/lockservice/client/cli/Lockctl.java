@@ -350,6 +350,7 @@ final class Lockctl {
                     .filter(argument -> DASH.matcher(argument).lookingAt())
                     .findFirst()
                     .map(argument -> "'" + argument + "' starts with a typographic dash; use a hyphen (-)")
+                    .or(() -> UnknownWords.in(wrong.getCommandLine()))
                     .orElseGet(() -> String.valueOf(wrong.getMessage())
                             .lines()
                             .findFirst()

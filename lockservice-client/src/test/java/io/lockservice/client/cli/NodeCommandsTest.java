@@ -39,6 +39,14 @@ class NodeCommandsTest extends CommandTest {
     }
 
     @Test
+    void adviceNamesCommandsInsteadOfRequests() {
+        run("put", "/ls/local/no/parent").failed(1, "`lockctl put -p`");
+        run("mkdir", "/ls/local/no/parent").failed(1, "`lockctl mkdir -p`");
+        run("cat", "/ls/local/parents").failed(1, "check the name");
+        run("cat", "/ls/local").failed(1, "`lockctl ls`");
+    }
+
+    @Test
     void directoriesMayHaveTheSlashThatIsShown() {
         run("mkdir", "/ls/local/cfg/").done();
         run("--timeout", "1m", "put", "/ls/local/cfg/a").done();

@@ -34,7 +34,16 @@ class UsageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    nosuch                                    | Unmatched argument
+                    nosuch                                    | there is no command 'nosuch'
+                    get /ls/local/x                           | you may mean `cat`
+                    unlock /ls/local/x                        | you may mean `release`
+                    members remov 1                           | you may mean `remove`
+                    whoami x                                  | is one argument too many
+                    lock /ls/local/x --wiat 30 -- true        | Unknown option: '--wiat'
+                    elect -w 30 /ls/local/x -- true           | Unknown option: '-w'
+                    members add 4 --hots a                    | Unknown option: '--hots'
+                    lock /ls/local/x -E0 job --shared         | may be meant for lockctl or for job
+                    release /ls/local/x --force --token=      | is not a whole number
                     cat                                       | Missing required parameter: 'NAME'
                     cat app/config                            | use /ls/local/app/config instead
                     locks /app                                | use /ls/local/app instead

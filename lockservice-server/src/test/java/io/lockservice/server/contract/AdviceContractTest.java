@@ -32,8 +32,10 @@ final class AdviceContractTest extends ContractTest {
             GET    | /v1/nodes/ls/local/none            | no-such-node    | check the name
             GET    | /v1/acls/ls/local/none             | no-such-node    | check the name
             GET    | /v1/history/ls/local/none          | no-such-node    | point-in-time.md
-            PUT    | /v1/files/ls/local/none/a          | no-such-node    | make it first
-            PUT    | /v1/nodes/ls/local/none/a          | no-such-node    | make it first
+            PUT    | /v1/files/ls/local/none/a          | no-such-node    | parents=true to the query, or make it first
+            PUT    | /v1/nodes/ls/local/none/a          | no-such-node    | field parents to true, or make it first
+            GET    | /v1/files/ls/local                 | not-a-file      | GET /v1/nodes/ls/paris?children=true
+            DELETE | /v1/files/ls/local/none            | method-not-allowed | use DELETE /v1/nodes/ls/local/none
             GET    | /v1/sessions/none                  | session-expired | it holds nothing
             DELETE | /v1/sessions/none                  | session-expired | it holds nothing
             POST   | /v1/sessions/none/keepalive        | session-expired | the old one held is left

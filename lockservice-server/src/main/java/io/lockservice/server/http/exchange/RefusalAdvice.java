@@ -1,6 +1,7 @@
 package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.LockCreation;
+import io.lockservice.api.PercentText;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
@@ -18,17 +19,23 @@ import org.jspecify.annotations.Nullable;
  * with them and must be equal at replicas of all versions. So only the reply changes.
  */
 final class RefusalAdvice {
+    private static final String PARENTS_FIELD = "set the field parents to true, or make it first";
+
     private RefusalAdvice() {}
 
     /** Returns {@code problem} with advice that the sender of {@code request} can follow. The code and all other fields stay. */
     static Problem fitted(Problem problem, Request request, RequestSession session) {
+        if (problem.code() == ProblemCode.NOT_A_FILE && request instanceof Request.ReadFile read) {
+            String list = "/v1/nodes" + PercentText.encode(read.name().path()) + "?children=true";
+            return new Problem(problem.code(), problem.detail() + "; list it with GET " + list, problem.extras());
+        }
         String ending;
         if (request instanceof Request.Transaction all && problem.extras() instanceof Problem.InOperation failed) {
             ending = forOperation(problem.code(), all, failed, session);
         } else {
             ending = switch (problem.code()) {
                 // A handle has its own advice: to open the node again.
-                case NO_SUCH_NODE -> session.handleFor(request) == null ? forMissingNode(request) : null;
+                case NO_SUCH_NODE -> session.handleFor(request) == null ? forMissingNodeOrParent(request) : null;
                 case SESSION_EXPIRED -> forEndedSession(request, session);
                 default -> problem.equals(Problem.needsStrictAcls()) ? "; run lockctl acl strict first" : null;
             };
@@ -38,10 +45,21 @@ final class RefusalAdvice {
                 : new Problem(problem.code(), Advice.removedFrom(problem.detail()) + ending, problem.extras());
     }
 
+    private static @Nullable String forMissingNodeOrParent(Request request) {
+        if (request instanceof Request.WriteFile write && !write.parents()) {
+            return "; add parents=true to the query, or make it first";
+        } else if (request instanceof Request.MakeDirectory make && !make.parents()) {
+            return "; " + PARENTS_FIELD;
+        }
+        return forMissingNode(request);
+    }
+
     /** Null if the state machine's advice fits, as it does for other writes and for the history. */
     private static @Nullable String forMissingNode(Request request) {
         if (request instanceof Request.GetLock || request instanceof Request.ForceRelease) {
             return ", so nobody holds its lock";
+        } else if (request instanceof Request.WriteFile write && !write.parents()) {
+            return "; " + PARENTS_FIELD;
         } else if (request instanceof Request.DeleteNode) {
             return "; it is already gone, or the name is wrong";
         } else if (request instanceof Request.Acquire acquire && acquire.create() != LockCreation.NEVER) {

@@ -77,8 +77,11 @@ final class Endpoint {
 
     private void refuse(Exchange exchange) {
         exchange.header("Allow", allowed());
+        String advice = exchange.method().equals(HttpMethod.DELETE) && prefix.equals("/v1/files")
+                ? "DELETE /v1/nodes" + exchange.path().substring(prefix.length())
+                : allowed();
         throw new ProblemException(
-                ProblemCode.METHOD_NOT_ALLOWED, exchange.method().name() + " is not allowed here; use " + allowed());
+                ProblemCode.METHOD_NOT_ALLOWED, exchange.method().name() + " is not allowed here; use " + advice);
     }
 
     private String allowed() {
