@@ -21,6 +21,9 @@ public final class LockApi {
 
     public record Grant(String sequencer, long token) {}
 
+    /** A grant or a place in the queue, with the session that the cell has opened for it. A place has no {@code token}. */
+    public record Leased(String session, @Nullable Long token, String sequencer, JsonNode json) {}
+
     /** The counts include what {@code entries} leaves out. An older cell does not send them. */
     public record Lock(
             String name,
@@ -94,6 +97,24 @@ public final class LockApi {
             body.put("note", note);
         }
         return new ApiCall<>(put.json(body).waiting(waitMs), LockApi::grant).header("Lockservice-Actor", actor);
+    }
+
+    /** Asks for a lock in a session of its own. After a wait the place stays for a moment, for a call with the same idempotency key. */
+    public static ApiCall<Leased> acquireWithLease(
+            String name,
+            LockMode mode,
+            long waitMs,
+            String note,
+            long lockDelayMs,
+            long leaseMs,
+            String client,
+            String host) {
+        JsonObject body = JsonObject.of("leaseMs", leaseMs, "client", client, "mode", mode.label(), "note", note)
+                .put("lockDelayMs", lockDelayMs)
+                .put("waitMs", waitMs)
+                .put("keepPlace", waitMs > 0);
+        return ApiCall.of(Operation.put(Paths.lock(name)).json(body).waiting(waitMs), Leased.class)
+                .header("Lockservice-Host", host);
     }
 
     public static ApiCall<Lock> getLock(String name) {

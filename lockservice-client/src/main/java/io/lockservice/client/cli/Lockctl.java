@@ -20,10 +20,12 @@ import io.lockservice.client.cli.cell.WhoamiCommand;
 import io.lockservice.client.cli.history.DiffCommand;
 import io.lockservice.client.cli.history.HistoryCommand;
 import io.lockservice.client.cli.history.RollbackCommand;
+import io.lockservice.client.cli.lock.AcquireCommand;
 import io.lockservice.client.cli.lock.ElectCommand;
 import io.lockservice.client.cli.lock.LockCommand;
 import io.lockservice.client.cli.lock.LocksCommand;
 import io.lockservice.client.cli.lock.ReleaseCommand;
+import io.lockservice.client.cli.lock.RenewCommand;
 import io.lockservice.client.cli.lock.SessionsCommand;
 import io.lockservice.client.cli.node.AclCommand;
 import io.lockservice.client.cli.node.CatCommand;
@@ -78,7 +80,7 @@ import picocli.CommandLine.TypeConversionException;
         description = "Reads and changes a lockservice cell. `lockctl COMMAND --help` describes each command.",
         footer = {
             "",
-            "Exit status: 0 done, 1 refused (for example: held, not found), 2 invalid command line, 3 cell unreachable."
+            "Exit status: 0 done, 1 refused (for example: not found), 2 invalid command line, 3 cell unreachable."
         },
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
@@ -97,6 +99,8 @@ final class Lockctl {
                 + ":The cell is unreachable or has no leader, or a proxy or another cell answered instead. If a change may"
                 + " have been made, the message says `may have been executed`.",
         "4:`acl check` has warnings, or a replica did not answer it.",
+        ExitStatus.HELD + ":Others have the lock that `acquire` asks for.",
+        ExitStatus.LOST + ":The HOLD of `renew` or `release` no longer has its lock.",
         "126:The command of `lock` or `register` cannot be run.",
         ExitStatus.COMMAND_NOT_FOUND + ":The command of `lock` or `register` does not exist.",
         "128+N:The signal with the number N has stopped lockctl. Ctrl-C gives 130."
@@ -121,9 +125,11 @@ final class Lockctl {
             "acl",
             "lock",
             "elect",
+            "acquire",
+            "renew",
+            "release",
             "locks",
             "sessions",
-            "release",
             "services",
             "drain",
             "resolve",
@@ -284,6 +290,8 @@ final class Lockctl {
             case "elect" -> new ElectCommand(shell);
             case "locks" -> new LocksCommand(shell);
             case "sessions" -> new SessionsCommand(shell);
+            case "acquire" -> new AcquireCommand(shell);
+            case "renew" -> new RenewCommand(shell);
             case "release" -> new ReleaseCommand(shell);
             case "services" -> new ServicesCommand(shell);
             case "drain" -> new DrainCommand(shell);

@@ -91,6 +91,11 @@ class UsageTest {
                     lock /ls/local/x git log -- file          | may be meant for lockctl or for git
                     lock /ls/local/K\ufffdse -- true          | the argument
                     release /ls/local/x                       | add --force
+                    release                                   | give the HOLD
+                    release --force                           | need the NAME of a lock
+                    renew /ls/local/x                         | is not a HOLD
+                    acquire /ls/local/x                       | Missing required option: '--lease
+                    acquire /ls/local/x --lease 2d            | --lease must be 1 to 86400
                     services a/b                              | have no slash
                     resolve                                   | Missing required parameter: 'NAME'
                     resolve web --count 1                     | needs --watch
@@ -182,6 +187,7 @@ class UsageTest {
                 "watch /ls/local/x",
                 "backup /tmp/never-written",
                 "lock /ls/local/x -- true",
+                "acquire /ls/local/x --lease 1m",
                 "services",
                 "resolve web",
                 "resolve web --watch"

@@ -66,9 +66,14 @@ final class HoldOptions {
     }
 
     SessionOptions session() {
+        return session(leaseSeconds);
+    }
+
+    static SessionOptions session(double leaseSeconds) {
         String who = System.getProperty("user.name", "somebody") + ", process "
                 + ProcessHandle.current().pid();
-        return SessionOptions.describedBy("lockctl of " + who).withLeaseMs(leaseMs());
+        return SessionOptions.describedBy("lockctl of " + who)
+                .withLeaseMs(Durations.ms("--lease", leaseSeconds, 1, LONGEST_LEASE_SECONDS));
     }
 
     Margins margins() {
@@ -79,7 +84,7 @@ final class HoldOptions {
     }
 
     private Margins marginsOfGrace() {
-        long leaseMs = leaseMs();
+        long leaseMs = session().leaseMs();
         if (graceSeconds == null) {
             return Margins.of(leaseMs);
         }
@@ -99,14 +104,13 @@ final class HoldOptions {
 
     LockOptions lock() {
         // Arguments may be secret, also if somebody has quoted the whole line or begun it with an assignment.
-        String text = note == null ? command.get(0).split("[\\s=]", 2)[0] : note;
+        return lock(note == null ? command.get(0).split("[\\s=]", 2)[0] : note, lockDelaySeconds);
+    }
+
+    static LockOptions lock(String text, double lockDelaySeconds) {
         String shown = text.replaceAll("\\p{Cntrl}", " ");
         return LockOptions.exclusive()
                 .withLockDelayMs(Durations.ms("--lock-delay", lockDelaySeconds, 0, 60))
                 .withNote(shown.length() <= LONGEST_NOTE ? shown : shown.substring(0, LONGEST_NOTE - 3) + "...");
-    }
-
-    private long leaseMs() {
-        return Durations.ms("--lease", leaseSeconds, 1, LONGEST_LEASE_SECONDS);
     }
 }

@@ -54,10 +54,9 @@ import picocli.CommandLine.Option;
             "`lockctl elect` and `lockctl register` pass arguments, streams and signals to COMMAND in the same way."
         })
 public final class LockCommand extends CellCommand {
-    private static final double LONGEST_WAIT_SECONDS = 1e9;
+    static final double LONGEST_WAIT_SECONDS = 1e9;
     private static final double LONGEST_HOLD_SECONDS = 86_400;
     private static final int MOST_PERMITS = 1_000;
-    private static final int HIGHEST_STATUS = 255;
 
     @Mixin
     private final HoldOptions options = new HoldOptions();
@@ -117,8 +116,8 @@ public final class LockCommand extends CellCommand {
         if (waitSeconds != null) {
             waitTime = Duration.ofMillis(Durations.ms("--wait", waitSeconds, 0, LONGEST_WAIT_SECONDS));
         }
-        checkStatus("--conflict-exit-code", conflictStatus, 0);
-        checkStatus("--lost-exit-code", lostStatus, 1);
+        ExitStatus.check("--conflict-exit-code", conflictStatus, 0);
+        ExitStatus.check("--lost-exit-code", lostStatus, 1);
         try (Hold hold = new Hold(shell(), client, options, minHoldMs)) {
             hold.acquire(wanted, waitTime);
             return runUnder(hold);
@@ -142,12 +141,6 @@ public final class LockCommand extends CellCommand {
 
     private int afterLoss(int status) {
         return Objects.requireNonNullElse(lostStatus, status == 0 ? ExitStatus.REFUSED : status);
-    }
-
-    private static void checkStatus(String option, @Nullable Integer status, int lowest) {
-        if (status != null && (status < lowest || status > HIGHEST_STATUS)) {
-            throw CommandFailure.usage(option + " must be " + lowest + " to " + HIGHEST_STATUS + ", not " + status);
-        }
     }
 
     private LockWait.Wanted wanted() {

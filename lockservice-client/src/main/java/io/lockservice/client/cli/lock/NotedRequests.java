@@ -41,6 +41,14 @@ final class NotedRequests {
         return failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED.label());
     }
 
+    /** The note for a wait that follows this conflict. */
+    static String waitingFor(String name, LockServiceException conflict) {
+        return "waiting for " + name + ", "
+                + (conflict instanceof LockHeldException held && !held.holders().isEmpty()
+                        ? ExitStatus.holders(held)
+                        : conflict.detail());
+    }
+
     private PendingLock request(Session session, @Nullable Duration limit) {
         return hasWaited && Duration.ZERO.equals(limit)
                 ? plain.request().apply(session, limit)
@@ -79,11 +87,7 @@ final class NotedRequests {
                 return Future.failedFuture(failure);
             }
             hasWaited = true;
-            notes.add("waiting for " + plain.name() + ", "
-                    + (refusal instanceof LockHeldException held
-                                    && !held.holders().isEmpty()
-                            ? ExitStatus.holders(held)
-                            : refusal.detail()));
+            notes.add(waitingFor(plain.name(), refusal));
             Duration left = limit == null ? null : Checked.wait(limit.minusMillis(waitedMs()));
             if (Duration.ZERO.equals(left)) {
                 return Future.failedFuture(failure);

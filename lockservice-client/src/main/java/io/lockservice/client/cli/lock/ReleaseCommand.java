@@ -1,32 +1,46 @@
 package io.lockservice.client.cli.lock;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code lockctl release}: takes a lock away from its holders. */
+/** {@code lockctl release}: releases a lock of {@code lockctl acquire}, or takes a lock away from its holders. */
 @Command(
         name = "release",
-        description =
-                "Takes a lock away from its holders. Operators may do that, and principals that the lock's change ACL names."
-                        + " The cell refuses their sequencers from then on, but their work"
-                        + " without sequencers continues until they notice the loss.")
+        description = {
+            "Releases a lock from `lockctl acquire`, or with --force takes the lock NAME away from its holders.",
+            "Operators may use --force, and principals that the lock's change ACL names."
+                    + " The cell refuses the holders' sequencers from then on, but their work"
+                    + " without sequencers continues until they notice the loss."
+        })
 public final class ReleaseCommand extends CellCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "the name of the lock")
-    private String name = "";
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "HOLD|NAME",
+            description =
+                    "what `lockctl acquire` has printed; default: the variable LOCKSERVICE_HOLD. With --force, the name of the lock")
+    private @Nullable String given;
 
-    @Option(names = "--force", description = "required, because the lock belongs to someone else")
+    @Mixin
+    private final AcquiredHold hold = new AcquiredHold();
+
+    @Option(names = "--force", description = "takes away a lock that belongs to someone else")
     private boolean force;
 
     @Option(
@@ -46,11 +60,26 @@ public final class ReleaseCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
+        if (given != null && !given.isBlank() && !AcquiredHold.isHold(given)) {
+            return takeAway(client, given);
+        } else if (force || tokens.length > 0) {
+            throw CommandFailure.usage("--force and --token need the NAME of a lock; a HOLD needs neither");
+        }
+        JsonNode released = JsonNodeFactory.instance.objectNode().put("released", true);
+        return hold.send(
+                shell(),
+                client,
+                given,
+                session -> reason.on(SessionApi.closeSession(session, 0)).map(done -> released));
+    }
+
+    private int takeAway(LockServiceClient client, String name) throws InterruptedException {
         String lock = named(name);
         if (!force) {
             throw CommandFailure.usage(
                     "this takes the lock away from a program that relies on it. Check the holder with `lockctl locks "
-                            + name + "`, then add --force and its --token");
+                            + name
+                            + "`, then add --force and its --token. For your own lock, give the HOLD from `lockctl acquire`");
         }
         try {
             shell().show(client, reason.on(LockApi.releaseByForce(lock, tokens)), this::print);

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Converts failures to exit statuses and to messages that say what is wrong and what to do. */
 public final class ExitStatus {
@@ -34,12 +35,19 @@ public final class ExitStatus {
     /** The cell cannot be reached or has no leader. */
     public static final int UNREACHABLE = 3;
 
+    /** Others have the lock that {@code acquire} asks for. */
+    public static final int HELD = 5;
+
+    /** The lock of {@code renew} or {@code release} is no longer held. */
+    public static final int LOST = 6;
+
     /** The program to run does not exist. Shells use the same status. */
     public static final int COMMAND_NOT_FOUND = 127;
 
     static final int COMMAND_NOT_EXECUTABLE = 126;
     static final String UNREACHABLE_CODE = "unreachable";
 
+    private static final int HIGHEST = 255;
     private static final String WAIT_LONGER = "wait longer with --wait, or try again later";
 
     private static final Set<ProblemCode> USAGE_CODES = Set.of(ProblemCode.BAD_NAME, ProblemCode.BAD_REQUEST);
@@ -54,6 +62,13 @@ public final class ExitStatus {
             return UNREACHABLE;
         }
         return Problems.isCode(failure, USAGE_CODES) ? USAGE : REFUSED;
+    }
+
+    /** Throws a usage error if the user has given {@code option} a status that a process cannot have, or one below {@code lowest}. */
+    public static void check(String option, @Nullable Integer status, int lowest) {
+        if (status != null && (status < lowest || status > HIGHEST)) {
+            throw CommandFailure.usage(option + " must be " + lowest + " to " + HIGHEST + ", not " + status);
+        }
     }
 
     /** Returns the problem code of a failure, for programs. */

@@ -263,6 +263,10 @@ paths:
         with the last lock in them. They stay if somebody has created something else in them, set their ACLs or asked for them to be
         created. A lock can also be below a file that is not ephemeral.
       parameters:
+        - name: Lockservice-Host
+          in: header
+          description: only with `leaseMs`. The name of the client's machine, as for a new session
+          schema: {type: string}
         - $ref: '#/components/parameters/Session'
         - name: Lockservice-Actor
           in: header
