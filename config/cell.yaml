@@ -161,9 +161,9 @@ zookeeper:
     removeHostFromPrincipal: false
     # true: the login leaves out the realm, which is @EXAMPLE.COM in hbase/host1@EXAMPLE.COM.
     removeRealmFromPrincipal: false
-  # [1000 to 72000000, at most maxSessionTimeoutMs] A client that asks for a shorter session timeout gets this one. With its usual
-  # tickTime of 2000, ZooKeeper has 4000. An existing session keeps its timeout, even when it reconnects.
-  minSessionTimeoutMs: 1000
+  # [1000 to 72000000, at most maxSessionTimeoutMs] A client that asks for a shorter session timeout gets this one. An existing
+  # session keeps its timeout, even when it reconnects. Default: 4000 as in ZooKeeper, or maxSessionTimeoutMs if that is less.
+  minSessionTimeoutMs: 4000
   # [1000 to 72000000] A client that asks for a longer session timeout gets this one. With its usual tickTime, ZooKeeper has 40000.
   # An existing session keeps its timeout.
   maxSessionTimeoutMs: 600000

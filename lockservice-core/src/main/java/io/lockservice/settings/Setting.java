@@ -15,8 +15,8 @@ public enum Setting {
     DNS_MAX_STALE_MS("dns.maxStaleMs", 30_000, 1_000, 86_400_000),
     DNS_STALE_TTL_MS("dns.staleTtlMs", 0, 0, 30_000),
 
-    ZOOKEEPER_MIN_SESSION_TIMEOUT_MS("zookeeper.minSessionTimeoutMs", 1_000, 1_000, 72_000_000),
     ZOOKEEPER_MAX_SESSION_TIMEOUT_MS("zookeeper.maxSessionTimeoutMs", 600_000, 1_000, 72_000_000),
+    ZOOKEEPER_MIN_SESSION_TIMEOUT_MS("zookeeper.minSessionTimeoutMs", 4_000, 1_000, 72_000_000),
 
     FILES_MAX_CONTENT_BYTES("files.maxContentBytes", Size.MIB / 4, 1, 8 * Size.MIB),
 

@@ -119,6 +119,8 @@ public final class ConfigFile {
             case PAXOS_HEARTBEAT_MS -> Math.min(setting.standard(), before.get(PAXOS_LEASE_MS) / 3);
             // An operator who names only logBytes may have chosen the size of the disk by it.
             case CHECKPOINT_LOG_PERCENT -> section.has("logBytes") ? 0 : setting.standard();
+            case ZOOKEEPER_MIN_SESSION_TIMEOUT_MS ->
+                Math.min(setting.standard(), before.get(Setting.ZOOKEEPER_MAX_SESSION_TIMEOUT_MS));
             default -> setting.standard();
         };
     }

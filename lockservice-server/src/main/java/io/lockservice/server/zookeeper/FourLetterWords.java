@@ -101,7 +101,7 @@ final class FourLetterWords {
                 "Environment:\nzookeeper.version=" + version + "\njava.version=" + System.getProperty("java.version")
                         + "\n";
             case "conf" ->
-                listening.get() + "minSessionTimeout=" + port.settings().get(Setting.ZOOKEEPER_MIN_SESSION_TIMEOUT_MS)
+                listening.get() + "minSessionTimeout=" + SessionLease.grantedMs(0, port.settings())
                         + "\nmaxSessionTimeout=" + port.settings().get(Setting.ZOOKEEPER_MAX_SESSION_TIMEOUT_MS)
                         + "\nserverId=" + replicaId + "\n" + quotas();
             case "srvr" -> now.ready() ? server(now, "") : notServing;

@@ -65,10 +65,15 @@ final class SessionLease {
 
     /** The lease for a client that asks for this timeout. */
     static long leaseMs(int askedMs, Settings settings) {
-        long timeoutMs = Math.min(
+        long timeoutMs = grantedMs(askedMs, settings);
+        return timeoutMs + timeoutMs / 6;
+    }
+
+    /** The timeout for a client that asks for this one. */
+    static long grantedMs(int askedMs, Settings settings) {
+        return Math.min(
                 settings.get(Setting.ZOOKEEPER_MAX_SESSION_TIMEOUT_MS),
                 Math.max(settings.get(Setting.ZOOKEEPER_MIN_SESSION_TIMEOUT_MS), askedMs));
-        return timeoutMs + timeoutMs / 6;
     }
 
     int timeoutMs() {

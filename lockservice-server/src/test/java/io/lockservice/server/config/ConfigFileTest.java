@@ -71,6 +71,13 @@ class ConfigFileTest {
     @TempDir
     Path directory;
 
+    @ParameterizedTest
+    @CsvSource({"'', 4000", "maxSessionTimeoutMs: 2000, 2000", "minSessionTimeoutMs: 1000, 1000"})
+    void theLeastSessionTimeoutIsZooKeepersUnlessTheMaximumIsLower(String keys, long leastMs) throws IOException {
+        Settings settings = read(MINIMAL + "zookeeper: {" + keys + "}").settings();
+        assertEquals(leastMs, settings.get(Setting.ZOOKEEPER_MIN_SESSION_TIMEOUT_MS));
+    }
+
     @Test
     void readsWhoMayUseTheCell() throws IOException {
         CellConfig.Security none = read(MINIMAL).security();

@@ -11,6 +11,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.Reason;
+import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -34,7 +35,7 @@ final class SessionLeaseTest {
     }
 
     private static long leaseMs(int timeoutMs) {
-        return SessionLease.leaseMs(timeoutMs, Settings.DEFAULT);
+        return SessionLease.leaseMs(timeoutMs, Settings.DEFAULT.with(Setting.ZOOKEEPER_MIN_SESSION_TIMEOUT_MS, 1_000));
     }
 
     private SessionLease open(int timeoutMs) {

@@ -25,6 +25,7 @@ class BusyCellTest {
         return LockServiceCell.builder()
                 .replicas(1)
                 .zooKeeper(true)
+                .setting("zookeeper.minSessionTimeoutMs", 2_000)
                 .setting("quotas.principalRequests", requests)
                 .start();
     }
