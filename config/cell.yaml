@@ -120,6 +120,12 @@ http:
 
 # The DNS server of each replica that has a `dns` port. See docs/using/dns.md.
 dns:
+  # Zones besides `<cell>.ls`, such as [consul, sd.example.com], of at most 100 characters each. They have all services, under Consul's
+  # forms of names. A release before version 10 refuses this key and the next. Default: none.
+  zones: []
+  # The host names or IP addresses for the NS records of those zones. Resolvers expect them to answer at port 53. A host name must be
+  # outside the zones. Default: the hosts of the replicas in this file that have a `dns` port.
+  nameServers: []
   # [0 to 86400000] How long resolvers may cache an answer, also the answer that a name does not exist. Rounded down to whole
   # seconds.
   ttlMs: 5000

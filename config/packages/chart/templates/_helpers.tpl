@@ -41,6 +41,11 @@ zookeeperPlain: 2181
 {{- if .Values.tokens.secret }}
   {{- $_ := set $cell "security" (dict "tokens" "tokens.txt") }}
 {{- end }}
+{{- $config := deepCopy (.Values.config | default dict) }}
+{{- if and ($config.dns).zones (not ($config.dns).nameServers) }}
+  {{- $server := printf "%s-dns.%s.svc.%s" $name .Release.Namespace (.Values.clusterDomain | default "cluster.local") }}
+  {{- $_ := set $cell "dns" (dict "nameServers" (list $server)) }}
+{{- end }}
 {{- with .Values.zookeeper.plainPrincipal }}
   {{- $_ := set $cell "zookeeper" (dict "plainPrincipal" .) }}
 {{- end }}
@@ -50,7 +55,7 @@ zookeeperPlain: 2181
 {{- if .Values.backup.claim }}
   {{- $_ := set $cell "backup" (dict "directory" "/backups" "everyMs" .Values.backup.everyMs "keep" .Values.backup.keep) }}
 {{- end }}
-{{- mergeOverwrite (deepCopy (.Values.config | default dict)) $cell | toYaml }}
+{{- mergeOverwrite $config $cell | toYaml }}
 {{- end }}
 
 {{- /* What the pods of the replicas and of the update job have in common. */}}

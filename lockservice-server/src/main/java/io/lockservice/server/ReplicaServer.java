@@ -329,7 +329,9 @@ public final class ReplicaServer {
                 member.listen(),
                 member.dns(),
                 config.settings(),
-                DnsSettings.Limits.DEFAULT.withAtMost(FileBudget.OF_PROCESS.dnsConnections())));
+                DnsSettings.Limits.DEFAULT.withAtMost(FileBudget.OF_PROCESS.dnsConnections()),
+                config.dnsZones().names(),
+                config.dnsZones().nameServers()));
     }
 
     private static HttpSettings httpSettings(

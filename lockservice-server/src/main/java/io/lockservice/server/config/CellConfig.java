@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param logsJson whether the server program logs in JSON instead of text
  * @param checkNetworks where the health checks of instances may go
  * @param zooKeeperLogins who the clients of the ZooKeeper ports are
+ * @param dnsZones the further zones of DNS
  */
 public record CellConfig(
         String cell,
@@ -40,7 +41,8 @@ public record CellConfig(
         Security security,
         boolean logsJson,
         Networks checkNetworks,
-        ZooKeeperLogins zooKeeperLogins) {
+        ZooKeeperLogins zooKeeperLogins,
+        DnsZones dnsZones) {
     /** The name of the cell that runs without a configuration file. */
     public static final String EMBEDDED_CELL = "local";
 
@@ -51,6 +53,34 @@ public record CellConfig(
         replicas = List.copyOf(replicas);
         allowedOrigins = List.copyOf(allowedOrigins);
         allowedHosts = List.copyOf(allowedHosts);
+    }
+
+    /** Without further zones. */
+    public CellConfig(
+            String cell,
+            List<Member> replicas,
+            Settings settings,
+            List<String> allowedOrigins,
+            List<String> allowedHosts,
+            @Nullable Path backupDirectory,
+            @Nullable Tls tls,
+            Security security,
+            boolean logsJson,
+            Networks checkNetworks,
+            ZooKeeperLogins zooKeeperLogins) {
+        this(
+                cell,
+                replicas,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                security,
+                logsJson,
+                checkNetworks,
+                zooKeeperLogins,
+                DnsZones.NONE);
     }
 
     /** With the defaults for ZooKeeper's clients. */
@@ -350,7 +380,8 @@ public record CellConfig(
                 rules,
                 logsJson,
                 networks,
-                logins);
+                logins,
+                dnsZones);
     }
 
     /** Whether the HTTP port uses TLS. */

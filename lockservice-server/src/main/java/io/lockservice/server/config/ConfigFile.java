@@ -79,9 +79,11 @@ public final class ConfigFile {
     }
 
     private CellConfig config() {
+        String cell = cell();
+        List<CellConfig.Member> replicas = MemberList.read(root.sections("replicas", REPLICAS));
         CellConfig config = new CellConfig(
-                cell(),
-                MemberList.read(root.sections("replicas", REPLICAS)),
+                cell,
+                replicas,
                 settings(),
                 allowedOrigins(section("http")),
                 allowedHosts(section("http")),
@@ -90,7 +92,8 @@ public final class ConfigFile {
                 security(section("security")),
                 chooses(section("log"), "format", TEXT, JSON),
                 checkNetworks(section("checks")),
-                zooKeeper(section("zookeeper")));
+                zooKeeper(section("zookeeper")),
+                DnsZones.read(section("dns"), cell, replicas));
         sections.values().forEach(Section::end);
         root.end();
         checkRelations(config);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds how long resolvers may cache an answer, including a negative one
  * @param staleTtlSeconds the same for an answer from {@linkplain Age#STALE stale} services
  */
-record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlSeconds, long staleTtlSeconds) {
+record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long ttlSeconds, long staleTtlSeconds) {
     /** Maximum number of instances in a reply, whatever its size limit is. This limits the cost of a query. */
     static final int MAX_INSTANCES = 256;
 
@@ -43,7 +43,7 @@ record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlS
      * The answer to a question.
      *
      * @param code whether the name exists, or why there is no answer
-     * @param authoritative whether the name is in this zone
+     * @param authoritative whether the name is in one of the zones
      * @param answers the requested records
      * @param authority the SOA record of the zone if there are no such records
      * @param additional records that the client will probably request next. Omitted if they do not fit
@@ -69,20 +69,27 @@ record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlS
      * programs ask for A and AAAA together, and musl fails the whole lookup if one of them is refused.
      */
     Answer to(DnsQuestion question, QuerySource source, Age age) {
-        Zone.@Nullable Place place = zone.at(question.name());
-        if (place == null || question.dnsClass() != DnsRecord.CLASS_IN || isWish(question.type())) {
+        Zones.@Nullable Found found = zones.find(question.name());
+        if (found == null || question.dnsClass() != DnsRecord.CLASS_IN || isWish(question.type())) {
             return Answer.refused(DnsResponseCode.REFUSED);
         }
-        if (age == Age.UNUSABLE || (age == Age.STALE && place instanceof Zone.Place.Nothing)) {
+        if (age == Age.UNUSABLE || (age == Age.STALE && found.place() instanceof Zone.Place.Nothing)) {
             // After REFUSED, resolvers ask another replica.
             // Some treat SERVFAIL as the final answer: dnsmasq keeps forwarding it.
             return Answer.refused(DnsResponseCode.REFUSED);
         }
-        Answers timed = age == Age.STALE ? new Answers(zone, random, serial, staleTtlSeconds, staleTtlSeconds) : this;
-        return timed.at(place, question, source);
+        Answers timed = age == Age.STALE ? new Answers(zones, random, serial, staleTtlSeconds, staleTtlSeconds) : this;
+        return timed.withAuthority(found.zone(), timed.at(found.zone(), found.place(), question, source));
     }
 
-    private Answer at(Zone.Place place, DnsQuestion question, QuerySource source) {
+    /** Adds the SOA record to a negative answer. It defines how long that answer may be cached (RFC 2308). */
+    private Answer withAuthority(Zone zone, Answer answer) {
+        return answer.answers().isEmpty() && !answer.isPart()
+                ? new Answer(answer.code(), true, List.of(), List.of(soa(zone, zone.apex())), List.of(), false)
+                : answer;
+    }
+
+    private Answer at(Zone zone, Zone.Place place, DnsQuestion question, QuerySource source) {
         if (place instanceof Zone.Place.Nothing) {
             return negative(DnsResponseCode.NXDOMAIN);
         }
@@ -95,8 +102,30 @@ record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlS
         if (place instanceof Zone.Place.Located located) {
             return located(question, located.offer(), source);
         }
-        boolean soa = place instanceof Zone.Place.Apex && question.type().equals(DnsRecordType.SOA);
-        return soa ? positive(List.of(soa(question.name())), List.of()) : negative(DnsResponseCode.NOERROR);
+        if (place instanceof Zone.Place.Server host) {
+            return positive(
+                    host.server()
+                            .records(question.name(), ttlSeconds)
+                            .filter(each -> each.type().equals(question.type()))
+                            .toList(),
+                    List.of());
+        }
+        return place instanceof Zone.Place.Apex ? apex(zone, question) : negative(DnsResponseCode.NOERROR);
+    }
+
+    private Answer apex(Zone zone, DnsQuestion question) {
+        if (question.type().equals(DnsRecordType.NS)) {
+            return positive(
+                    zone.nameServers().stream()
+                            .map(each -> record(question, DnsRecordType.NS, Records.name(each.name())))
+                            .toList(),
+                    zone.nameServers().stream()
+                            .flatMap(each -> each.records(each.name(), ttlSeconds))
+                            .toList());
+        }
+        return question.type().equals(DnsRecordType.SOA)
+                ? positive(List.of(soa(zone, question.name())), List.of())
+                : negative(DnsResponseCode.NOERROR);
     }
 
     private static boolean isWish(DnsRecordType type) {
@@ -224,24 +253,23 @@ record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlS
         return Records.raw(question.name(), type, ttlSeconds, data);
     }
 
-    private DnsRecord soa(String owner) {
+    private DnsRecord soa(Zone zone, String owner) {
         return Records.raw(
-                owner, DnsRecordType.SOA, ttlSeconds, Records.soa(zone.apex(), serial.getAsLong(), ttlSeconds));
+                owner,
+                DnsRecordType.SOA,
+                ttlSeconds,
+                Records.soa(zone.apex(), zone.primary(), serial.getAsLong(), ttlSeconds));
     }
 
-    /** If the name exists without records of the requested type, the answer is negative. */
-    private Answer positive(List<DnsRecord> answers, List<DnsRecord> additional) {
+    private static Answer positive(List<DnsRecord> answers, List<DnsRecord> additional) {
         return positive(new Choice(List.of(), false), answers, additional);
     }
 
-    private Answer positive(Choice choice, List<DnsRecord> answers, List<DnsRecord> additional) {
-        return answers.isEmpty() && !choice.isPart()
-                ? negative(DnsResponseCode.NOERROR)
-                : new Answer(DnsResponseCode.NOERROR, true, answers, List.of(), additional, choice.isPart());
+    private static Answer positive(Choice choice, List<DnsRecord> answers, List<DnsRecord> additional) {
+        return new Answer(DnsResponseCode.NOERROR, true, answers, List.of(), additional, choice.isPart());
     }
 
-    /** The SOA record defines how long a negative answer may be cached (RFC 2308). */
-    private Answer negative(DnsResponseCode code) {
-        return new Answer(code, true, List.of(), List.of(soa(zone.apex())), List.of(), false);
+    private static Answer negative(DnsResponseCode code) {
+        return new Answer(code, true, List.of(), List.of(), List.of(), false);
     }
 }

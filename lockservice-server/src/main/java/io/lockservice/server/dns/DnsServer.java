@@ -66,7 +66,7 @@ public final class DnsServer {
 
     private static Answers answers(DnsSettings settings, ServiceView services) {
         return new Answers(
-                new Zone(settings.cell(), services::labelled),
+                new Zones(settings.cell(), settings.zones(), settings.nameServers(), services::labelled),
                 new SplittableRandom(new SecureRandom().nextLong()),
                 services::revision,
                 settings.values().get(DNS_TTL_MS) / MS_PER_SECOND,

@@ -1,6 +1,7 @@
 package io.lockservice.server.dns;
 
 import io.lockservice.settings.Settings;
+import java.util.List;
 
 /**
  * The settings of the DNS server.
@@ -10,8 +11,22 @@ import io.lockservice.settings.Settings;
  * @param port the port for UDP and TCP, 0 for any free one
  * @param values the settings of the operator
  * @param limits limits for clients
+ * @param zones the zones besides {@code <cell>.ls}, in lower case and without a dot at the end
+ * @param nameServers the host names or IP addresses for their NS records
  */
-public record DnsSettings(String cell, String host, int port, Settings values, Limits limits) {
+public record DnsSettings(
+        String cell,
+        String host,
+        int port,
+        Settings values,
+        Limits limits,
+        List<String> zones,
+        List<String> nameServers) {
+    /** Without further zones. */
+    public DnsSettings(String cell, String host, int port, Settings values, Limits limits) {
+        this(cell, host, port, values, limits, List.of(), List.of());
+    }
+
     /**
      * Limits for clients.
      *

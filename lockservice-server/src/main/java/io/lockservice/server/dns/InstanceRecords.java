@@ -41,12 +41,12 @@ record InstanceRecords(
     private static final int MAX_TEXT_BYTES = 4_096;
 
     /**
-     * Creates the view of the instance with the label {@code id} in the service. Null if DNS cannot represent the instance, because
+     * Creates the view of the instance with the label {@code id} below {@code parent}. Null if DNS cannot represent the instance, because
      * its address is neither an IP address nor a valid host name.
      */
-    static @Nullable InstanceRecords of(Registered registered, String id, String serviceName) {
+    static @Nullable InstanceRecords of(Registered registered, String id, String parent) {
         ServiceInstance instance = registered.instance();
-        String name = id + "." + serviceName;
+        String name = id + "." + parent;
         byte @Nullable [] address = address(instance.address());
         String host = address == null ? hostName(instance.address()) : name;
         if (host == null) {

@@ -75,9 +75,9 @@ final class Records extends DefaultDnsRecordEncoder {
     }
 
     /** The data of a SOA record. Only the last time matters, because the zone cannot be transferred. */
-    static byte[] soa(String apex, long serial, long negativeTtlSeconds) {
+    static byte[] soa(String apex, String primary, long serial, long negativeTtlSeconds) {
         ByteBuf data = Unpooled.buffer();
-        writeName(apex, data);
+        writeName(primary, data);
         writeName("hostmaster." + apex, data);
         data.writeInt((int) serial).writeInt(REFRESH_SECONDS).writeInt(RETRY_SECONDS);
         data.writeInt(EXPIRE_SECONDS).writeInt((int) negativeTtlSeconds);

@@ -16,7 +16,7 @@ final class ServiceRecordCache {
     private static final int KEPT = 1_000;
 
     private final Function<String, List<Registered>> registered;
-    private final String parent;
+    private final Function<String, String> parent;
 
     /** Soft, because an entry may be all that still keeps the instances of a service that has changed or is gone. */
     private final Map<String, SoftReference<Kept>> kept = new LinkedHashMap<>(16, 0.75f, true) {
@@ -31,12 +31,13 @@ final class ServiceRecordCache {
     private record Kept(List<Registered> from, ServiceRecords offer) {}
 
     /**
-     * Creates the view of all services below {@code parent}, a name with a dot at the end.
+     * Creates the view of all services in one zone.
      *
      * @param registered returns the instances of a service for its folded label. Must return the same list as long as
      *     nothing changes
+     * @param parent returns the name above the instances of a service for its label, with a dot at the end
      */
-    ServiceRecordCache(Function<String, List<Registered>> registered, String parent) {
+    ServiceRecordCache(Function<String, List<Registered>> registered, Function<String, String> parent) {
         this.registered = registered;
         this.parent = parent;
     }
@@ -52,7 +53,7 @@ final class ServiceRecordCache {
         if (last != null && last.from == now) {
             return last.offer;
         }
-        ServiceRecords offer = ServiceRecords.of(now, label + "." + parent);
+        ServiceRecords offer = ServiceRecords.of(now, parent.apply(label));
         kept.put(label, new SoftReference<>(new Kept(now, offer)));
         return offer;
     }

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The DNS view of a service, or of one instance of it. It never changes. Threading: one event loop. */
 final class ServiceRecords {
@@ -20,17 +22,27 @@ final class ServiceRecords {
     /** Made on demand, because a service with thousands of instances may change between any two queries. */
     private final Map<String, ServiceRecords> tags = new HashMap<>();
 
+    private final List<Registered> registered;
+
+    /** The tags that have dots, each written backwards, so that those with the same end are neighbours. Made on demand too. */
+    private @Nullable TreeSet<String> dottedTags;
+
     private ServiceRecords(List<InstanceRecords> targets) {
+        this(targets, List.of());
+    }
+
+    private ServiceRecords(List<InstanceRecords> targets, List<Registered> registered) {
+        this.registered = registered;
         all = new WeightedInstances(targets);
         ipv4 = only(targets, InstanceRecords::isIpv4);
         ipv6 = only(targets, InstanceRecords::isIpv6);
     }
 
     /**
-     * The service {@code serviceName}, a fully qualified name, with all instances of {@code registered} that DNS can
-     * represent.
+     * A service with all instances of {@code registered} that DNS can represent. Their names are below {@code parent}, a fully
+     * qualified name.
      */
-    static ServiceRecords of(List<Registered> registered, String serviceName) {
+    static ServiceRecords of(List<Registered> registered, String parent) {
         Map<String, List<Registered>> labels =
                 registered.stream().collect(Collectors.groupingBy(each -> DnsLabel.of(each.id())));
         Map<String, List<InstanceRecords>> named = new HashMap<>();
@@ -41,7 +53,7 @@ final class ServiceRecords {
             boolean isTwin = labels.getOrDefault(label, List.of()).size() > 1;
             // Instances whose ids have the same label need different names. Otherwise, clients could combine the port
             // of one with the address of another.
-            InstanceRecords target = InstanceRecords.of(each, isTwin ? DnsLabel.ofTwin(each) : label, serviceName);
+            InstanceRecords target = InstanceRecords.of(each, isTwin ? DnsLabel.ofTwin(each) : label, parent);
             if (target != null) {
                 targets.add(target);
                 each.instance().tags().stream()
@@ -55,7 +67,7 @@ final class ServiceRecords {
                 }
             }
         }
-        ServiceRecords service = new ServiceRecords(targets);
+        ServiceRecords service = new ServiceRecords(targets, registered);
         service.named.putAll(named);
         service.tagged.putAll(tagged);
         return service;
@@ -98,6 +110,24 @@ final class ServiceRecords {
     ServiceRecords tagged(String label) {
         List<InstanceRecords> same = tagged.get(label);
         return same == null ? NONE : tags.computeIfAbsent(label, first -> new ServiceRecords(same));
+    }
+
+    /** Whether a tag ends with a dot and {@code name}, as {@code v1.2} does for {@code 2}. */
+    boolean hasTagBelow(String name) {
+        if (dottedTags == null) {
+            dottedTags = registered.stream()
+                    .flatMap(each -> each.instance().tags().stream())
+                    .filter(tag -> tag.contains("."))
+                    .map(tag -> backwards(DnsLabel.fold(tag)))
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+        String end = backwards("." + name);
+        String nearest = dottedTags.ceiling(end);
+        return nearest != null && nearest.startsWith(end);
+    }
+
+    private static String backwards(String text) {
+        return new StringBuilder(text).reverse().toString();
     }
 
     boolean hasTags() {

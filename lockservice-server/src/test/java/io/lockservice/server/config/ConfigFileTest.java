@@ -79,6 +79,18 @@ class ConfigFileTest {
     }
 
     @Test
+    void theNameServersOfZonesAreTheReplicasWithDnsByDefault() throws IOException {
+        assertEquals(
+                new DnsZones(List.of("consul"), List.of("beta.example")),
+                read(MINIMAL + "dns: {zones: [Consul., consul]}").dnsZones());
+        assertEquals(
+                List.of("10.0.0.53"),
+                read(MINIMAL + "dns: {zones: consul, nameServers: 10.0.0.53}")
+                        .dnsZones()
+                        .nameServers());
+    }
+
+    @Test
     void readsWhoMayUseTheCell() throws IOException {
         CellConfig.Security none = read(MINIMAL).security();
         assertEquals(CellConfig.Security.DEFAULT, none);
@@ -284,6 +296,12 @@ class ConfigFileTest {
                 "backup: {keep: 0}        | backup.keep: '0' is out of range; give a whole number from 1",
                 "security: {mode: shut}    | security.mode: 'shut' is not allowed; give open",
                 "security: {operators: replica-1} | security.operators: 'replica-1' is the name of a replica",
+                "dns: {zones: [.consul]} | cannot be a zone",
+                "dns: {zones: [.]} | cannot be a zone",
+                "dns: {zones: [Paris.ls.]} | the zone that the cell always has",
+                "dns: {zones: [consul, service.consul]} | would hide the services",
+                "dns: {zones: [example]} | is inside dns.zones",
+                "dns: {zones: [consul], nameServers: [10.0.0.256]} | cannot be a name server",
                 "security: {jwt: {keys: a}} | security.jwt.issuer: is missing; give the claim iss",
                 "security: {jwt: {keys: a, issuer: b, audience: c, leewayMs: -1}} | give a whole number from 0 to 3600000",
                 "security: {token: a}      | security.token: is an unknown key",

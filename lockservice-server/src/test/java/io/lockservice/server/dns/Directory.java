@@ -37,6 +37,11 @@ final class Directory {
     }
 
     Answers answers(RandomGenerator random) {
-        return new Answers(new Zone(CELL, this::registered), random, () -> SERIAL, TTL_SECONDS, STALE_TTL_SECONDS);
+        Zones zones = new Zones(
+                CELL,
+                List.of("consul", "dc1.eu.consul", "sd.example.com"),
+                List.of("10.9.0.1", "2001:db8::9", "dns.example.com"),
+                this::registered);
+        return new Answers(zones, random, () -> SERIAL, TTL_SECONDS, STALE_TTL_SECONDS);
     }
 }

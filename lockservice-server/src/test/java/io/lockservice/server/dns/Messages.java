@@ -122,7 +122,7 @@ final class Messages {
         if (record.type().equals(DnsRecordType.A) || record.type().equals(DnsRecordType.AAAA)) {
             return NetUtil.bytesToIpAddress(ByteBufUtil.getBytes(data));
         }
-        if (record.type().equals(DnsRecordType.CNAME)) {
+        if (record.type().equals(DnsRecordType.CNAME) || record.type().equals(DnsRecordType.NS)) {
             return DefaultDnsRecordDecoder.decodeName(data);
         }
         if (record.type().equals(DnsRecordType.SRV)) {
