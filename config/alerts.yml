@@ -178,6 +178,14 @@ groups:
           summary: 'The certificate of replica {{ $labels.replica }} of cell {{ $labels.cell }} expires in {{ $value | humanizeDuration }}'
           runbook_url: docs/running/troubleshooting.md#a-certificate-expires
 
+      - alert: LockserviceIssuerKeys
+        expr: lockservice_jwt_failing_issuers > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot fetch the keys of an issuer of JWTs'
+          runbook_url: docs/running/troubleshooting.md#keys-cannot-be-fetched
+
       - alert: LockserviceServiceDown
         # A replica that is not ready may still count instances that are gone.
         expr: |

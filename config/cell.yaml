@@ -76,16 +76,29 @@ replicas:
 #              Default: operator.
 #   tokens     A file with a line for each token: the principal and the hash of the token, as `lockctl token PRINCIPAL` prints it.
 #              Changes take effect within seconds, without a restart. A relative path starts at the directory of this file. Default: none.
-#   jwt        JSON Web Tokens of a login service. The claim `sub` is the principal, and `exp` must be there. A `kid` must be a
-#              string. Default: none.
-#   jwt.keys   The public keys of the service: a JWKS file, or keys or certificates in PEM format.
-#              Changes take effect within seconds. The dates of certificates do not matter. Unless its `alg` names one algorithm, an
+#   jwt        An issuer of JSON Web Tokens, or a list of them; see docs/running/tokens.md. A token must have `exp`, and a `kid` must
+#              be a string. A release before version 10 takes only one issuer, with a file of keys, `issuer`, `audience` and
+#              `leewayMs`. Default: none.
+#   jwt.keys   The public keys of the issuer: the HTTPS address of a JWKS, or a file with a JWKS, or with keys or certificates in PEM
+#              format. Changes of a file take effect within seconds.
+#              The dates of certificates do not matter. Unless its `alg` names one algorithm, an
 #              RSA key of 2,048 bits or more allows RS256 to RS512 and PS256 to PS512. P-256, P-384 and P-521 allow ES256, ES384 and
 #              ES512, by the curve. Ed25519 and Ed448 allow EdDSA, also under the curve's name. Other keys, and keys for encryption,
-#              are ignored and logged. Required.
-#   jwt.issuer    The value that the claim `iss` must have. Required.
+#              are ignored and logged. Default: the address that OpenID Connect discovery finds at `issuer`.
+#   jwt.issuer    The value that the claim `iss` must have. Required. Only an entry with `keys` and `tokenFile` may leave it out,
+#                 and then takes the `iss` of that token.
 #   jwt.audience  The value that the claim `aud` must have or contain. Required.
-#   jwt.leewayMs  [0 to 3600000] How much the clocks of the service and the replica may differ. Default: 60000.
+#   jwt.leewayMs  [0 to 3600000] How much the clocks of the issuer and the replica may differ. Default: 60000.
+#   jwt.claim     The claim that names the caller: a string at the top level of the token. With `email`, the claim `email_verified` must
+#                 be true or missing. Default: sub.
+#   jwt.prefix    What comes before that name in the principal, such as 'ci:'. It has up to 32 letters, digits, dots, hyphens and
+#                 underscores, and then a colon. Each issuer needs its own, and one may have ''. The whole principal has at most 128
+#                 characters. Default: none for a single issuer, but required in a list.
+#   jwt.authority  A PEM file with the CAs of the servers from which keys are fetched. Default: the CAs that Java trusts.
+#   jwt.tokenFile  A file with a bearer token for those servers. Each fetch reads both files again. If discovery names another server,
+#                 that one gets the token only if `authority` is set. Default: none.
+#   jwt.refreshMs  [3000 to 86400000] How often the keys are fetched. A key that the issuer has removed counts until then.
+#                 Default: 300000.
 #
 # security:
 #   mode: open

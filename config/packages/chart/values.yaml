@@ -56,8 +56,11 @@ tls:
     ipAddresses: []
 
 tokens:
-  # A secret with the file tokens.txt of `lockctl token`. Default: none, and clients need certificates.
+  # A secret with the file tokens.txt of `lockctl token`. Default: none.
   secret: ""
+  # true: each pod of this cluster can authenticate with a token of its service account, for the audience NAME.NAMESPACE of this cell.
+  # See "Trust service accounts" in the manual.
+  serviceAccounts: false
 
 # The Service NAME, with HTTPS at port 7301, and ZooKeeper's ports.
 service:

@@ -27,6 +27,16 @@ zookeeperPlain: 2181
 {{- end }}
 {{- end }}
 
+{{- /* It has no `issuer`, which differs between clusters. It avoids discovery, which on EKS names an address that pods cannot reach. */}}
+{{- define "lockservice.clusterIssuer" -}}
+prefix: 'k8s:'
+claim: sub
+audience: {{ include "lockservice.name" . }}.{{ .Release.Namespace }}
+keys: https://kubernetes.default.svc/openid/v1/jwks
+authority: kubernetes-ca.pem
+tokenFile: kubernetes.token
+{{- end }}
+
 {{- define "lockservice.cell.yaml" -}}
 {{- $name := include "lockservice.name" . }}
 {{- $replicas := list }}
@@ -42,6 +52,14 @@ zookeeperPlain: 2181
   {{- $_ := set $cell "security" (dict "tokens" "tokens.txt") }}
 {{- end }}
 {{- $config := deepCopy (.Values.config | default dict) }}
+{{- if .Values.tokens.serviceAccounts }}
+  {{- $issuers := ($config.security).jwt | default list }}
+  {{- if kindIs "map" $issuers }}
+    {{- $issuers = list (set $issuers "prefix" ($issuers.prefix | default "")) }}
+  {{- end }}
+  {{- $issuers = append $issuers (include "lockservice.clusterIssuer" . | fromYaml) }}
+  {{- $_ := set $config "security" (set ($config.security | default dict) "jwt" $issuers) }}
+{{- end }}
 {{- if and ($config.dns).zones (not ($config.dns).nameServers) }}
   {{- $server := printf "%s-dns.%s.svc.%s" $name .Release.Namespace (.Values.clusterDomain | default "cluster.local") }}
   {{- $_ := set $cell "dns" (dict "nameServers" (list $server)) }}

@@ -34,6 +34,11 @@ spec:
     spec:
       {{- include "lockservice.pod" . | nindent 6 }}
       automountServiceAccountToken: false
+      {{- if .Values.tokens.serviceAccounts }}
+      serviceAccountName: {{ $name }}-replicas
+      # Kubernetes would fill in this older name itself, and restore the account from it after the value is turned off.
+      serviceAccount: {{ $name }}-replicas
+      {{- end }}
       {{- with .Values.spreadBy }}
       affinity:
         podAntiAffinity:
@@ -107,6 +112,10 @@ spec:
               {{- with .Values.tokens.secret }}
               - secret: {name: {{ quote . }}, items: [{key: tokens.txt, path: tokens.txt}]}
               {{- end }}
+              {{- if .Values.tokens.serviceAccounts }}
+              - serviceAccountToken: {path: kubernetes.token}
+              - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: kubernetes-ca.pem}]}
+              {{- end }}
               {{- range .Values.extraSecrets }}
               - secret: {name: {{ quote . }}}
               {{- end }}
@@ -139,3 +148,13 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app: {{ $name }}}
+{{- if .Values.tokens.serviceAccounts }}
+---
+# Every service account may read the cluster's keys. The namespace's default account may have further rights.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}-replicas
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "lockservice.labels" . | nindent 4 }}
+{{- end }}

@@ -331,3 +331,13 @@ tests:
       - expr: count by (service) (ALERTS{alertname="LockserviceServiceDown",alertstate="firing"})
         eval_time: 2m
         exp_samples: [{labels: '{service="web"}', value: 1}]
+
+  - name: one replica cannot fetch keys for long, and another for a moment
+    interval: 1m
+    input_series:
+      - {series: 'lockservice_jwt_failing_issuers{cell="a",replica="1"}', values: 1x20}
+      - {series: 'lockservice_jwt_failing_issuers{cell="a",replica="2"}', values: 0x15 1x5}
+    promql_expr_test:
+      - expr: count by (alertname, replica) (ALERTS{alertname="LockserviceIssuerKeys",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="LockserviceIssuerKeys",replica="1"}', value: 1}]

@@ -187,6 +187,8 @@ public final class ReplicaServer {
             CellConfig config = listed.with(directory.members()).with(member);
             LoginRules logins = new LoginRules(config.zooKeeperLogins(), member);
             Authenticator callers = Authenticator.of(config).alsoRefreshing(logins.files());
+            cleanup.add(callers::stopFetching);
+            callers.startFetching(DataFile.ISSUER_KEYS.in(directory.path()));
             CellId cellId = StoredCellId.read(directory.path());
             new MajorityStateFetch(config, directory)
                     .takeOverIfNeeded(new TemporaryReplica(config, member, cellId, directory.incarnation()));
@@ -196,6 +198,7 @@ public final class ReplicaServer {
             MemberSavingPeerLink peers = new MemberSavingPeerLink(bus, directory);
             ReplicaParts parts = ReplicaParts.recover(config, member, joins, directory, cellId, bus, peers, onFailure);
             cleanup.add(parts::closeStorage);
+            parts.metrics().followFailingIssuers(callers::failingIssuers);
             peers.remember(parts.driver().configuration());
             cleanup.add(() -> stopDriver(parts, bus));
             Admission admission = new Admission(
@@ -487,6 +490,7 @@ public final class ReplicaServer {
 
     private Future<Void> close() {
         Callable<Void> closeStorage = () -> {
+            callers.stopFetching();
             parts.closeStorage();
             directory.close();
             return null;

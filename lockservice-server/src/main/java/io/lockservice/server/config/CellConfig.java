@@ -235,38 +235,67 @@ public record CellConfig(
      * Who may use the cell, and how clients authenticate. They can also use certificates, see {@link
      * #isHttps}.
      *
+     * @param issuers whose JSON Web Tokens count
      * @param open whether callers without credentials may do everything
      * @param operators the principals that run the cell
      * @param tokens the file with the static tokens, or null for none
-     * @param jwt which JSON Web Tokens count, or null for none
      */
     public record Security(
+            List<Jwt> issuers,
             boolean open,
             Set<String> operators,
-            @Nullable Path tokens,
-            @Nullable Jwt jwt) {
+            @Nullable Path tokens) {
         /** What holds without a section {@code security}. */
         public static final Security DEFAULT = new Security(false, Set.of("operator"), null, null);
 
         public Security {
             operators = Set.copyOf(operators);
+            issuers = List.copyOf(issuers);
+        }
+
+        /** With at most one issuer. */
+        public Security(boolean open, Set<String> operators, @Nullable Path tokens, @Nullable Jwt jwt) {
+            this(jwt == null ? List.of() : List.of(jwt), open, operators, tokens);
         }
 
         /** Without JSON Web Tokens. */
         public Security(boolean open, Set<String> operators, @Nullable Path tokens) {
             this(open, operators, tokens, null);
         }
+
+        /** The first issuer, or null if there is none. */
+        public @Nullable Jwt jwt() {
+            return issuers.isEmpty() ? null : issuers.get(0);
+        }
     }
 
     /**
-     * The JSON Web Tokens with which clients authenticate.
+     * An issuer of JSON Web Tokens, with which clients authenticate.
      *
-     * @param keys the file with the public keys of the issuer: a JWKS or PEM file
-     * @param issuer the claim {@code iss}
+     * @param keys the file with the public keys of the issuer: a JWKS or PEM file. Null if they are fetched
+     * @param issuer the claim {@code iss}, or null for that of the token in {@link KeySource#tokenFile}
      * @param audience the claim {@code aud}, or one of several
      * @param leewayMs how much the clocks of the issuer and the replica may differ, in milliseconds
+     * @param claim the claim that names the caller
+     * @param prefix what comes before that name in the principal. No two issuers have the same
+     * @param source where the keys are fetched, or null if they are in a file
      */
-    public record Jwt(Path keys, String issuer, String audience, long leewayMs) {}
+    public record Jwt(
+            @Nullable Path keys,
+            @Nullable String issuer,
+            String audience,
+            long leewayMs,
+            String claim,
+            String prefix,
+            @Nullable KeySource source) {
+        /** The default claim. */
+        public static final String SUBJECT = "sub";
+
+        /** An issuer with its keys in a file, whose subjects are the principals. */
+        public Jwt(Path keys, String issuer, String audience, long leewayMs) {
+            this(keys, issuer, audience, leewayMs, SUBJECT, "", null);
+        }
+    }
 
     /** The configuration of a cell with {@code replicas} and default values for everything else. */
     public static CellConfig of(String cell, List<Member> replicas) {

@@ -18,11 +18,9 @@ import io.lockservice.settings.Settings;
 import io.lockservice.text.FileFailure;
 import io.lockservice.text.HostAddress;
 import io.lockservice.text.SavedText;
-import io.lockservice.text.SystemText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -43,8 +41,6 @@ public final class ConfigFile {
     private static final String TEXT = "text";
     private static final String JSON = "json";
     private static final String OPEN = "open";
-    private static final long LEEWAY_MS = 60_000;
-    private static final long MAX_LEEWAY_MS = 3_600_000;
     private static final String MODE =
             "give open, with which everybody who reaches a port may do everything, or leave it out";
 
@@ -184,7 +180,7 @@ public final class ConfigFile {
     /** The directory may be missing now: a replica must also start while the disk for backups is not mounted. */
     private @Nullable Path backupDirectory(Section backup) {
         String written = backup.optionalText("directory", "give the path of a directory");
-        return written == null ? null : path(backup, "directory", written);
+        return written == null ? null : backup.path("directory", written, directory);
     }
 
     /** An existing section always means TLS, even if it is empty. The default files are those that {@code lockctl certs} creates. */
@@ -200,7 +196,7 @@ public final class ConfigFile {
                 pem(section, "key", "certs/replica-{id}.key"),
                 pem(section, "authority", "certs/authority.pem"),
                 section.flag("http", false),
-                withdrawn == null ? null : path(section, "withdrawn", withdrawn),
+                withdrawn == null ? null : section.path("withdrawn", withdrawn, directory),
                 chooses(section, "engine", "jdk", "boringssl"),
                 chooses(section, "ciphers", "compatible", "forward-secret"));
         section.end();
@@ -231,20 +227,10 @@ public final class ConfigFile {
         }
         String tokens = section.optionalText("tokens", "give the path of a file");
         return new CellConfig.Security(
+                IssuerList.read(section, directory),
                 mode != null,
                 section.has("operators") ? Set.copyOf(operators) : CellConfig.Security.DEFAULT.operators(),
-                tokens == null ? null : path(section, "tokens", tokens),
-                section.has("jwt") ? jwt(section.section("jwt")) : null);
-    }
-
-    private CellConfig.Jwt jwt(Section section) {
-        var jwt = new CellConfig.Jwt(
-                path(section, "keys", section.text("keys", "give the path of a JWKS or PEM file")),
-                section.text("issuer", "give the claim iss of the tokens"),
-                section.text("audience", "give the claim aud of the tokens"),
-                section.number("leewayMs", 0, MAX_LEEWAY_MS, LEEWAY_MS));
-        section.end();
-        return jwt;
+                tokens == null ? null : section.path("tokens", tokens, directory));
     }
 
     private ZooKeeperLogins zooKeeper(Section section) {
@@ -268,7 +254,7 @@ public final class ConfigFile {
         boolean removesHost = kerberos.flag("removeHostFromPrincipal", false);
         boolean removesRealm = kerberos.flag("removeRealmFromPrincipal", false);
         kerberos.end();
-        Path jaasFile = jaas == null ? null : path(section, "jaasFile", jaas);
+        Path jaasFile = jaas == null ? null : section.path("jaasFile", jaas, directory);
         try {
             return new ZooKeeperLogins(
                     principal, requireCertificate, jaasFile, requireSasl, superusers, removesHost, removesRealm);
@@ -279,19 +265,7 @@ public final class ConfigFile {
 
     /** The file may be missing now: an agent may write it later, and a restore does not need it. */
     private Path pem(Section section, String key, String standard) {
-        return path(section, key, section.text(key, "give the path of a PEM file", standard));
-    }
-
-    private Path path(Section section, String key, String written) {
-        @Nullable String lost = SystemText.problem(written, System.getProperty(SystemText.ENCODING));
-        if (lost != null) {
-            throw section.error(key, ConfigException.quoted(written) + " " + lost);
-        }
-        try {
-            return directory.resolve(written).normalize();
-        } catch (InvalidPathException wrong) {
-            throw section.error(key, ConfigException.quoted(written) + " is not a path: " + wrong.getReason());
-        }
+        return section.path(key, section.text(key, "give the path of a PEM file", standard), directory);
     }
 
     private void checkRelations(CellConfig config) {

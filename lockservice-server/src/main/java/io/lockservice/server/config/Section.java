@@ -1,7 +1,10 @@
 package io.lockservice.server.config;
 
+import io.lockservice.text.SystemText;
 import io.lockservice.text.WholeNumber;
 import java.math.BigInteger;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +56,11 @@ final class Section {
     /** Whether the file contains the key. */
     boolean has(String key) {
         return entries.containsKey(key);
+    }
+
+    /** Whether the value of the key is a list. */
+    boolean isList(String key) {
+        return entries.get(key) instanceof YamlNode.Sequence;
     }
 
     /** The section {@code key}, which is empty if the file does not contain it. */
@@ -170,6 +178,24 @@ final class Section {
     String optionalText(String key, String allowed) {
         known.add(key);
         return has(key) ? text(key, allowed) : null;
+    }
+
+    /** Same as {@link #text(String, String, String)}, but the text may be empty. */
+    String textOrEmpty(String key, String allowed, @Nullable String standard) {
+        return take(key) instanceof YamlNode.Text text ? text.text() : text(key, allowed, standard);
+    }
+
+    /** The path that is {@code written} at a key. A relative one starts at {@code directory}. */
+    Path path(String key, String written, Path directory) {
+        @Nullable String lost = SystemText.problem(written, System.getProperty(SystemText.ENCODING));
+        if (lost != null) {
+            throw error(key, ConfigException.quoted(written) + " " + lost);
+        }
+        try {
+            return directory.resolve(written).normalize();
+        } catch (InvalidPathException wrong) {
+            throw error(key, ConfigException.quoted(written) + " is not a path: " + wrong.getReason());
+        }
     }
 
     /** Throws if the section contains a key that was not read. */

@@ -333,9 +333,9 @@ public final class HttpApi {
     private void checkFirst(
             HttpServerRequest request, HttpRequestTransport transport, Exchange exchange, String authorization) {
         request.pause();
-        Callable<Identity> check = () -> admission.authenticator().check(authorization);
-        Check.present(Vertx.currentContext(), "an event loop")
-                .executeBlocking(check)
+        admission
+                .authenticator()
+                .check(authorization, Check.present(Vertx.currentContext(), "an event loop"))
                 .onComplete(checked -> {
                     exchange.guard(() -> {
                         if (checked.failed()) {

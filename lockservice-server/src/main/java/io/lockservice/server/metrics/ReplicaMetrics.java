@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     private final PeerMeters peers;
     private final Supplier<BusStatus> bus;
     private final Map<String, Counter> quotas;
+    private volatile IntSupplier failingIssuers = () -> 0;
 
     /**
      * Creates the metrics of a replica.
@@ -112,6 +114,11 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
                 "Channels closed because a client sent an invalid message, or more than its window",
                 refusedMessages::sum);
         dns = new DnsMeters(register);
+        register.gauge(
+                "lockservice.jwt.failing.issuers",
+                "issuers",
+                "Issuers of JWTs whose keys this replica could not fetch at its last attempt",
+                () -> failingIssuers.getAsInt());
         checks = new CheckMeters(register);
         ZooKeeperMeters.add(register, zooKeeper);
         bus = sources.bus();
@@ -168,6 +175,11 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     /** Counts DNS queries. All values stay 0 if the DNS server is off. */
     public DnsMetrics dns() {
         return dns;
+    }
+
+    /** Sets where the number of issuers comes from whose keys cannot be fetched. */
+    public void followFailingIssuers(IntSupplier count) {
+        failingIssuers = count;
     }
 
     /** The metrics of the health checks. */

@@ -14,6 +14,9 @@ import io.lockservice.server.config.ZooKeeperLogins;
 import io.lockservice.server.security.Identity.Credentials;
 import io.lockservice.server.tls.CommonName;
 import io.lockservice.server.tls.ReplicaTls;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +83,32 @@ public final class Authenticator {
                 config.zooKeeperLogins(),
                 config.isHttps(),
                 tokens,
-                rules.jwt() == null ? null : new Jwts(rules.jwt()),
+                rules.issuers().isEmpty() ? null : new Jwts(rules.issuers()),
                 null,
                 List.of());
+    }
+
+    /** Begins to fetch the keys of issuers, and keeps copies in {@code directory}. Blocks while it reads the earlier copies. */
+    public void startFetching(Path directory) {
+        issuers().forEach(each -> each.start(directory));
+    }
+
+    /** Ends what {@link #startFetching} has begun. Blocks while a copy is written. */
+    public void stopFetching() {
+        fetchedKeys().forEach(FetchedKeys::close);
+    }
+
+    /** The number of issuers whose last fetch has failed. */
+    public int failingIssuers() {
+        return (int) fetchedKeys().filter(FetchedKeys::isFailing).count();
+    }
+
+    private Stream<Issuer> issuers() {
+        return jwts == null ? Stream.empty() : jwts.issuers().stream();
+    }
+
+    private Stream<FetchedKeys> fetchedKeys() {
+        return issuers().flatMap(Issuer::fetched);
     }
 
     /** An authenticator that reads these files again together with its own. */
@@ -99,7 +125,7 @@ public final class Authenticator {
     public static boolean acceptsCredentials(CellConfig config) {
         return config.isHttps()
                 || config.security().tokens() != null
-                || config.security().jwt() != null;
+                || !config.security().issuers().isEmpty();
     }
 
     /** Whether {@code principal} is an operator. */
@@ -107,10 +133,10 @@ public final class Authenticator {
         return rules.operators().contains(principal);
     }
 
-    /** Whether a caller could authenticate as {@code principal}. Issuers and CAs can vouch for any name. */
+    /** Whether a caller could authenticate as {@code principal}. A CA can vouch for any name, and an issuer for any with its prefix. */
     public boolean couldBe(String principal) {
         return hasCertificates
-                || jwts != null
+                || rules.issuers().stream().anyMatch(each -> principal.startsWith(each.prefix()))
                 || principal.equals(zooKeeper.plainPrincipal())
                 || (tokens != null && tokens.value().hasOneFor(principal));
     }
@@ -181,10 +207,42 @@ public final class Authenticator {
      */
     public Identity check(String authorization) {
         try {
-            return identity(Check.present(jwts, "the cell accepts JWTs").check(token(authorization)));
+            return verify(authorization);
         } catch (IllegalArgumentException wrong) {
-            throw refused("the token " + wrong.getMessage());
+            throw refusedToken(wrong);
         }
+    }
+
+    /** Same as {@link #check(String)}, for an event loop. A token with an unknown key waits for a fetch, which blocks no worker. */
+    public Future<Identity> check(String authorization, Context loop) {
+        return loop.executeBlocking(() -> verify(authorization))
+                .recover(failure -> failure instanceof Jwts.UnknownKey unknown
+                        ? Future.fromCompletionStage(unknown.fetch(), loop)
+                                .compose(isFetched -> loop.executeBlocking(() -> verifyAgain(authorization, isFetched)))
+                        : Future.failedFuture(failure))
+                .recover(failure -> Future.failedFuture(
+                        failure instanceof IllegalArgumentException wrong ? refusedToken(wrong) : failure));
+    }
+
+    private Identity verify(String authorization) {
+        return identity(Check.present(jwts, "the cell accepts JWTs").check(token(authorization)));
+    }
+
+    private Identity verifyAgain(String authorization, boolean isFetched) {
+        try {
+            return verify(authorization);
+        } catch (Jwts.UnknownKey unknown) {
+            // Without current keys, the token may be valid. Clients try again after this code, but not after a 401.
+            throw isFetched
+                    ? unknown
+                    : new ProblemException(
+                            ProblemCode.OVERLOADED,
+                            "the token has an unknown key, and this replica cannot fetch the keys of its issuer now; try again, or see the replica's log");
+        }
+    }
+
+    private ProblemException refusedToken(IllegalArgumentException wrong) {
+        return refused("the token " + wrong.getMessage());
     }
 
     /** The principals that have a static token. */
@@ -216,7 +274,7 @@ public final class Authenticator {
                                 tokens == null
                                         ? Stream.empty()
                                         : tokens.value().all().stream().map(StaticToken::line)),
-                "security.jwt.keys", hash(jwts == null ? Stream.empty() : jwts.keyHashes()),
+                "security.jwt.keys", hash(issuers().flatMap(Issuer::origins)),
                 "tls.withdrawn", hash(tls == null ? Stream.empty() : tls.revokedEntries())));
     }
 
@@ -235,11 +293,14 @@ public final class Authenticator {
     }
 
     /**
-     * Reads the files now, for an operator who asks for it. Blocks.
+     * Reads the files now, and has keys fetched soon, for an operator who asks for it. Blocks.
      *
      * @return what is wrong with the files that cannot be used. Their former content stays in use
      */
     public List<ConfigException> reload() {
+        fetchedKeys().forEach(each -> {
+            var unused = each.fetchSoon();
+        });
         List<ConfigException> problems = new ArrayList<>();
         for (Watched<?> file : files()) {
             try {
@@ -256,9 +317,7 @@ public final class Authenticator {
         if (tokens != null) {
             files.add(tokens);
         }
-        if (jwts != null) {
-            files.add(jwts.file());
-        }
+        issuers().forEach(each -> files.addAll(each.files()));
         return files;
     }
 
@@ -339,9 +398,11 @@ public final class Authenticator {
         if (takesTokens && tokens != null) {
             accepted.add("send Authorization: Bearer with a token of this cell");
         }
-        if (takesTokens && rules.jwt() != null) {
-            accepted.add("send Authorization: Bearer with a JWT from "
-                    + rules.jwt().issuer() + " for " + rules.jwt().audience());
+        if (takesTokens) {
+            issuers()
+                    .forEach(each -> accepted.add(
+                            "send Authorization: Bearer with a JWT from " + String.join(" or ", each.names()) + " for "
+                                    + each.rules().audience()));
         }
         if (hasCertificates) {
             accepted.add("connect with a client certificate of its CA");

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,11 @@ record IssuerKeys(List<IssuerKey> usable, List<String> leftOut) {
     String whyNone() {
         return "has no public key for signatures; give a JWKS file of the issuer, which is a JSON object with a list 'keys',"
                 + " or its public keys in PEM format" + (leftOut.isEmpty() ? "" : ": " + String.join("; ", leftOut));
+    }
+
+    /** The hashes of the usable keys. */
+    Set<String> hashes() {
+        return usable.stream().map(IssuerKey::hash).collect(Collectors.toSet());
     }
 
     /** Whether the key with this hash is among the usable ones. */

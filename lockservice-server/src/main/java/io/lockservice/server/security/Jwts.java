@@ -5,19 +5,18 @@ import com.nimbusds.jose.JOSEObject;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
-import io.lockservice.api.Principal;
 import io.lockservice.api.StaticToken;
-import io.lockservice.credentials.Watched;
 import io.lockservice.server.config.CellConfig.Jwt;
-import io.lockservice.server.config.ConfiguredFile;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.text.ParseException;
-import java.util.Date;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread.
  */
 final class Jwts {
-    private static final Logger LOG = System.getLogger(Jwts.class.getName());
     private static final int MOST_REMEMBERED = 10_000;
     private static final long MOST_SECONDS = Long.MAX_VALUE / 2_000;
     private static final String NOT_SIGNED = "has no valid signature of a known key";
@@ -36,26 +34,32 @@ final class Jwts {
     /** Other claims may be of any type. Some issuers write a number into {@code jti}, for example. */
     private static final Set<String> CHECKED_CLAIMS = Set.of("iss", "aud", "exp", "nbf", "iat");
 
-    private final Jwt rules;
-    private final Watched<IssuerKeys> keys;
+    private final List<Issuer> issuers;
     private final Map<String, Verified> remembered = new ConcurrentHashMap<>();
 
-    /** Reads the keys. Blocks. */
-    Jwts(Jwt rules) {
-        ConfiguredFile file = new ConfiguredFile(rules.keys(), "security.jwt.keys");
-        this.rules = rules;
-        this.keys = file.watch(IssuerKeys::parse, changed -> logLeftOut(file, changed));
-        if (keys.value().usable().isEmpty()) {
-            throw file.error(keys.value().whyNone());
-        }
-        logLeftOut(file, keys.value());
+    /** Reads the files of the issuers. Blocks. */
+    Jwts(List<Jwt> rules) {
+        this.issuers = rules.stream().map(Issuer::new).toList();
     }
 
-    private static void logLeftOut(ConfiguredFile file, IssuerKeys keys) {
-        keys.leftOut()
-                .forEach(why -> LOG.log(Level.WARNING, "{0}", file.error(why).getMessage()));
-        if (keys.usable().isEmpty()) {
-            LOG.log(Level.WARNING, "{0} has no usable key any more, so every JWT is refused", file.path());
+    /** No known key has signed a token, but its issuer may have a new one. */
+    static final class UnknownKey extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private final transient List<FetchedKeys> sources;
+
+        private UnknownKey(List<FetchedKeys> sources) {
+            super(NOT_SIGNED);
+            this.sources = sources;
+        }
+
+        /** Fetches the keys. The result says whether all are current now. */
+        CompletableFuture<Boolean> fetch() {
+            return sources.stream()
+                    .map(FetchedKeys::fetchSoon)
+                    .reduce(
+                            CompletableFuture.completedFuture(true),
+                            (all, next) -> all.thenCombine(next, Boolean::logicalAnd));
         }
     }
 
@@ -63,7 +67,7 @@ final class Jwts {
      * The result of checking a valid token.
      *
      * @param expiresAtMs in milliseconds since 1970, with the leeway
-     * @param key the hash of the key that has verified it
+     * @param key the {@linkplain Issuer#signerOf key} that has verified it
      */
     record Verified(String principal, long expiresAtMs, String key) {}
 
@@ -79,19 +83,18 @@ final class Jwts {
         return known != null && isCurrent(known.key()) ? known : null;
     }
 
-    /** Whether the key with this hash is still in the file. */
-    boolean isCurrent(String keyHash) {
-        return keys.value().contains(keyHash);
+    /** Whether the key of a {@link Verified} still counts. */
+    boolean isCurrent(String key) {
+        for (Issuer each : issuers) {
+            if (each.has(key)) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** The hashes of the keys that are in use. */
-    Stream<String> keyHashes() {
-        return keys.value().usable().stream().map(IssuerKey::hash);
-    }
-
-    /** The file with the keys. */
-    Watched<?> file() {
-        return keys;
+    List<Issuer> issuers() {
+        return issuers;
     }
 
     /**
@@ -102,21 +105,11 @@ final class Jwts {
      */
     Verified check(String token) {
         JWSObject signed = parse(token);
-        IssuerKey key = keys.value().usable().stream()
-                .filter(each -> each.hasSigned(signed))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(NOT_SIGNED));
         @Nullable Map<String, Object> payload = signed.getPayload().toJSONObject();
         if (payload == null) {
             throw new IllegalArgumentException("has no JSON object with its claims");
         }
-        long expiresAtMs = check(claims(payload));
-        String principal = payload.get("sub") instanceof String subject ? subject : "";
-        @Nullable String wrong = Principal.problem(principal);
-        if (wrong != null) {
-            throw new IllegalArgumentException("has a subject that " + wrong);
-        }
-        Verified verified = new Verified(principal, expiresAtMs, key.hash());
+        Verified verified = verify(signed, payload);
         if (remembered.size() >= MOST_REMEMBERED) {
             remembered.clear();
         }
@@ -124,30 +117,53 @@ final class Jwts {
         return verified;
     }
 
-    /** Returns when the token expires, with the leeway. */
-    private long check(JWTClaimsSet claims) {
-        if (!rules.issuer().equals(claims.getIssuer())) {
-            throw new IllegalArgumentException("is not from the issuer '" + rules.issuer() + "'");
+    private Verified verify(JWSObject token, Map<String, Object> payload) {
+        JWTClaimsSet claims = claims(payload);
+        List<Issuer> candidates = candidates(claims);
+        for (Issuer issuer : candidates) {
+            @Nullable String key = issuer.signerOf(token);
+            if (key != null) {
+                long expiresAtMs = issuer.checkTimes(claims);
+                String principal = issuer.principal(payload);
+                if (!issuer.owns(principal) && issuers.stream().anyMatch(other -> other.owns(principal))) {
+                    throw new IllegalArgumentException("names a principal with the prefix of another issuer");
+                }
+                return new Verified(principal, expiresAtMs, key);
+            }
         }
-        if (!claims.getAudience().contains(rules.audience())) {
-            throw new IllegalArgumentException("is not for the audience '" + rules.audience() + "'");
+        List<FetchedKeys> sources = candidates.stream().flatMap(Issuer::fetched).toList();
+        if (sources.isEmpty()) {
+            throw new IllegalArgumentException(NOT_SIGNED);
         }
-        if (claims.getExpirationTime() == null) {
-            throw new IllegalArgumentException("has no time at which it expires");
-        }
-        long nowMs = System.currentTimeMillis();
-        long expiresAtMs = unixMs(claims.getExpirationTime()) + rules.leewayMs();
-        if (expiresAtMs <= nowMs) {
-            throw new IllegalArgumentException("has expired");
-        }
-        if (Math.max(unixMs(claims.getNotBeforeTime()), unixMs(claims.getIssueTime())) > nowMs + rules.leewayMs()) {
-            throw new IllegalArgumentException("is not valid yet by the clock of this replica");
-        }
-        return expiresAtMs;
+        // A forgotten program with an expired token must not cause fetches for ever.
+        Collections.max(
+                        candidates,
+                        Comparator.comparingLong(each -> each.rules().leewayMs()))
+                .checkTimes(claims);
+        throw new UnknownKey(sources);
     }
 
-    private static long unixMs(@Nullable Date time) {
-        return time == null ? 0 : time.toInstant().toEpochMilli();
+    /** The entries that a token claims to be for. Two Kubernetes clusters often have the same name, and differ only in their keys. */
+    private List<Issuer> candidates(JWTClaimsSet claims) {
+        List<Issuer> named = issuers.stream()
+                .filter(each -> each.names().contains(claims.getIssuer()))
+                .toList();
+        if (named.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "is not from the issuer " + anyOf(issuers.stream().flatMap(each -> each.names().stream())));
+        }
+        List<Issuer> meant = named.stream()
+                .filter(each -> claims.getAudience().contains(each.rules().audience()))
+                .toList();
+        if (meant.isEmpty()) {
+            throw new IllegalArgumentException("is not for the audience "
+                    + anyOf(named.stream().map(each -> each.rules().audience())));
+        }
+        return meant;
+    }
+
+    private static String anyOf(Stream<String> names) {
+        return names.distinct().collect(Collectors.joining("' or '", "'", "'"));
     }
 
     private static JWSObject parse(String token) {

@@ -15,6 +15,7 @@ public enum DataFile {
     CLOSED_BY_DEFAULT("closed-by-default", false),
     MEMBERS("members", false),
     AUDIT("audit", false),
+    ISSUER_KEYS("issuer-keys", false),
     DISTRUSTED("distrusted", false),
     /** Any number of directories, whose names end with a number. */
     SET_ASIDE("set-aside-", false),

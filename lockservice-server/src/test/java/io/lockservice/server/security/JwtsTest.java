@@ -174,7 +174,7 @@ class JwtsTest {
                         jwts.check(token(EC, header("ES256"), claims())).principal());
                 assertRefused(jwts, token(RSA, header("RS256"), claims()), NOT_SIGNED);
                 assertRefused(jwts, token(small, header("RS256"), claims()), NOT_SIGNED);
-                jwts.file().refresh();
+                jwts.issuers().get(0).files().get(0).refresh();
                 List<String> lines = log.containing("is left out");
                 assertEquals(2, lines.size(), lines.toString());
                 assertTrue(
@@ -222,12 +222,39 @@ class JwtsTest {
         String key = jwts.check(token(EC, header("ES256"), claims())).key();
         for (String failed : List.of("", "<html>502</html>", "{\"error\":\"busy\"}", "{\"keys\":[{")) {
             Files.writeString(directory.resolve("keys"), failed);
-            assertThrows(ConfigException.class, jwts.file()::reload);
+            assertThrows(ConfigException.class, jwts.issuers().get(0).files().get(0)::reload);
             assertTrue(jwts.isCurrent(key));
         }
         Files.writeString(directory.resolve("keys"), set(JsonObject.of("kty", "of-the-future")));
-        jwts.file().refresh();
+        jwts.issuers().get(0).files().get(0).refresh();
         assertFalse(jwts.isCurrent(key));
+    }
+
+    @Test
+    void issuersOfOneNameDifferByTheirKeysAndCannotNameEachOthersPrincipals() throws Exception {
+        Jwts jwts = new Jwts(List.of(entry(RSA, "sub", ""), entry(EC, "sub", "ci:")));
+        assertEquals("alice", jwts.check(token(RSA, header("RS256"), claims())).principal());
+        assertEquals(
+                "ci:alice", jwts.check(token(EC, header("ES256"), claims())).principal());
+        assertRefused(jwts, token(RSA, header("RS256"), claims().put("sub", "ci:alice")), "prefix of another issuer");
+        assertRefused(jwts, token(EC, header("ES256"), claims().put("sub", "")), "missing, empty or not a string");
+        assertRefused(jwts, token(EC, header("ES256"), claims().putNull("iss")), "is not from the issuer");
+    }
+
+    @Test
+    void anotherClaimCanNameTheCaller() throws Exception {
+        Jwts jwts = new Jwts(List.of(entry(EC, "email", "staff:")));
+        JsonObject ann = claims().put("email", "ann@example.com");
+        assertEquals(
+                "staff:ann@example.com",
+                jwts.check(token(EC, header("ES256"), ann)).principal());
+        assertRefused(jwts, token(EC, header("ES256"), ann.put("email_verified", false)), "has not verified");
+        assertRefused(jwts, token(EC, header("ES256"), claims()), "has a claim 'email' that is missing");
+    }
+
+    private Jwt entry(KeyPair key, String claim, String prefix) throws IOException {
+        Path file = Files.writeString(directory.resolve(key.getPublic().getAlgorithm()), pem(key));
+        return new Jwt(file, ISSUER, "lockservice", 0, claim, prefix, null);
     }
 
     private static void assertRefused(Jwts jwts, String token, String reason) {
@@ -241,7 +268,7 @@ class JwtsTest {
     }
 
     private Jwts jwts(byte[] file) throws IOException {
-        return new Jwts(new Jwt(Files.write(directory.resolve("keys"), file), ISSUER, "lockservice", 60_000));
+        return new Jwts(List.of(new Jwt(Files.write(directory.resolve("keys"), file), ISSUER, "lockservice", 60_000)));
     }
 
     private static KeyPair keys(String type, int bits) {
