@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Acquires a lock for later steps of a script, and prints the HOLD that `lockctl renew` and `lockctl release` take.",
             "Nothing renews the lease for you, and nothing stops your work when it ends. For a single command, use `lockctl lock`.",
             "A wait goes on through outages of the cell. If --wait ends in one, the status is 3. After the end of --wait, Ctrl-C or TERM,"
-                    + " lockctl leaves the queue. If it is killed or cannot reach the cell, it may still get the lock, which then stays for the lease."
+                    + " lockctl leaves the queue. If it is killed or cannot reach the cell, it may still get the lock, until the lease ends at the latest."
         })
 public final class AcquireCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the lock")

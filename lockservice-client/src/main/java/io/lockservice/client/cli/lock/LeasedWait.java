@@ -127,7 +127,7 @@ final class LeasedWait implements AutoCloseable {
         }
     }
 
-    /** Does not close the session, because a waiting request would then open another. */
+    /** Also refuses the request that waits, and ends the session. */
     private Future<Void> release(@Nullable String id) {
         return id == null
                 ? Future.succeededFuture()
