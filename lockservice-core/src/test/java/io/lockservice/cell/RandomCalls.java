@@ -23,6 +23,7 @@ import io.lockservice.api.history.HistoryRule;
 import io.lockservice.api.history.Moment;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Node;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
@@ -69,6 +70,7 @@ public final class RandomCalls {
     private final SplittableRandom random;
     private final StateMachine machine;
     private final boolean hasHistory;
+    private final List<String> sessions = new ArrayList<>(SESSIONS);
     private final List<Name> names = new ArrayList<>();
     private final List<Supplier<Request.Write>> writes = new ArrayList<>();
     private final Set<String> operators = new HashSet<>(Set.of("carol"));
@@ -446,9 +448,22 @@ public final class RandomCalls {
         return new HandleId(own, "h" + random.nextInt(4));
     }
 
+    /** Lets later calls also use implicit sessions. Two of them have one key. */
+    void addImplicitSessions() {
+        for (String each : List.of(
+                ImplicitSession.prefix(1) + "a", ImplicitSession.prefix(1) + "b", ImplicitSession.prefix(2) + "a")) {
+            sessions.add(SessionOwner.id(each, "alice"));
+        }
+    }
+
+    /** For tests of large changes. An implicit session ends with the chunk that takes its lock, and no call waits for that. */
+    void dropImplicitSessions() {
+        sessions.retainAll(SESSIONS);
+    }
+
     /** One of the few sessions, which may have ended. */
     public String session() {
-        return any(SESSIONS);
+        return any(sessions);
     }
 
     String key() {

@@ -56,6 +56,9 @@ public final class RandomCommands {
         hasTimerNotes = seed % 5 == 4;
         hasFilesView = seed > 10 && seed % 6 == 5;
         calls = new RandomCalls(random, machine, hasHistory);
+        if (hasFilesView && seed % 4 == 3) {
+            calls.addImplicitSessions();
+        }
         chunkEvery = 2 + random.nextInt(8);
         expireEvery = 1 + random.nextInt(6);
         isFoundedClosed = oneIn(2);

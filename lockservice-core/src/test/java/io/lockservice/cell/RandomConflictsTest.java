@@ -54,6 +54,7 @@ final class RandomConflictsTest {
     private static int compare(long seed) {
         StateMachine machine = new StateMachine(TestCell.CELL, TestCell.MAX_CONTENT_BYTES);
         RandomCommands commands = RandomCommands.inChunks(seed, machine);
+        commands.calls().dropImplicitSessions();
         int compared = 0;
         for (int i = 0; i < COMMANDS; i++) {
             Command command = commands.next();

@@ -18,6 +18,7 @@ import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.request.Operation;
 import io.lockservice.request.RequestKind;
 import java.util.Arrays;
@@ -202,7 +203,9 @@ final class RandomFootprintTest {
         private void changed(Node before, Node after) {
             Name name = after.name();
             Predicate<Operation> isOfNode = each -> each.node().equals(name);
-            if (!before.content().equals(after.content())
+            if (before.stay() == Node.Stay.EPHEMERAL_CONTENT && after.ephemeral() && after.owner() == null) {
+                explain("emptied " + name, each -> each.session().equals(before.owner()), Action.END_SESSION);
+            } else if (!before.content().equals(after.content())
                     || !before.ledgerOrNew()
                             .attributes()
                             .equals(after.ledgerOrNew().attributes())) {
@@ -245,6 +248,10 @@ final class RandomFootprintTest {
                         session.endsWith(" closing") ? Action.END_SESSION_LATER : Action.OPEN_SESSION);
             }
             for (String session : minus(before.sessions(), after.sessions())) {
+                if (ImplicitSession.is(session)) {
+                    // It ends with whatever takes its lock or instance.
+                    continue;
+                }
                 explain(
                         "ended " + session,
                         each -> session.startsWith(each.session()),
