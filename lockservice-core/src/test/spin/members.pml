@@ -1,13 +1,15 @@
 // Members: nothing chosen is lost while voters are added and removed, or one returns wiped.
 //
 // The voters are a value in the log, and decide the slots after it. A search names the first voters, V1, and two other sets. A leader
-// may propose any of them at any time. A replica that is no voter is a learner. With WIPE, r3 may lose its disk. It returns as r4:
+// may propose any of them at any time. A replica that is no voter is a learner, or an observer if OBSERVERS names it. Both accept
+// values, and keep what they have promised when they lose or get the vote. With WIPE, r3 may lose its disk. It returns as r4:
 // the same id with another incarnation. Disks are durable at once here, phase 1 is one step, and a new command waits for the one before.
 // log.pml has those details.
 //
-// search replace: V1=123 V2=1234 V3=124 WIPE=0 N1=11 N2=12
-// search retire:  V1=123 V2=1234 V3=234 WIPE=0 N1=11 N2=14
-// search wipe:    V1=123 V2=12 V3=124 WIPE=1 N1=11 N2=12
+// search replace: V1=123 V2=1234 V3=124 OBSERVERS=0 WIPE=0 N1=11 N2=12
+// search retire:  V1=123 V2=1234 V3=234 OBSERVERS=0 WIPE=0 N1=11 N2=14
+// search wipe:    V1=123 V2=12 V3=124 OBSERVERS=0 WIPE=1 N1=11 N2=12
+// search roles:   V1=123 V2=23 V3=234 OBSERVERS=14 WIPE=0 N1=11 N2=12
 
 #define REPLICAS 4
 #define SLOTS 3
@@ -16,6 +18,7 @@
 // Each rule, the search that fails without it, and the mutant that takes it out of the Java code.
 mtype = {
     OnlyVoters,      // replace: a learner's vote counts
+    NoObservers,     // roles: an observer's vote counts
     SameIncarnation, // wipe: a replica votes after it lost its data
     OneAtATime,      // replace: two voters change at once
     Barrier,         // replace: later slots are decided before a change of members is
@@ -33,7 +36,8 @@ mtype = { Follower, Elected, Proposing }
 // Paxos.receive and Configuration.isQuorum: only voters count, and only with the data that the configuration names.
 #define isMajority(voters, set) (2 * size((voters) & (set)) > size(voters))
 #define senders(set) (!RULE(SameIncarnation) && has(set, 4) -> (set) | only(3) : (set))
-#define isQuorum(set) (RULE(OnlyVoters) -> isMajority(me.voters, senders(set)) : 2 * size(set) > size(me.voters))
+#define counted (RULE(NoObservers) -> me.voters : me.voters | setOf(OBSERVERS))
+#define isQuorum(set) (RULE(OnlyVoters) -> 2 * size(counted & senders(set)) > size(me.voters) : 2 * size(set) > size(me.voters))
 
 // Arrays count slots from 0. So value[chosenSlot] is the first one after the chosen prefix.
 typedef Replica {
@@ -158,6 +162,8 @@ inline chooseNext() {
     me.votes[me.chosenSlot] = 0;
     choose();
     IF(isChange(me.value[s]),
+        REACH(OBSERVERS && me.voters == setOf(V1), DemotedLeaderVotesAgain);
+        REACH(OBSERVERS && me.voters == setOf(V3), ObserverIsPromoted);
         REACH(me.chosenSlot <= me.lastSlot, InheritedChangeIsChosen);
         REACH(!isChange(chosen[0]) && me.voters == setOf(V3), CommandOutlivesTwoChanges);
         me.barrierSlot = 0;

@@ -464,7 +464,7 @@ public sealed interface Reply {
      * @param host where clients and other replicas reach it
      * @param http port of its HTTP API
      * @param incarnation identifies the replica's stored data, and changes if that data is lost; 0 until the replica first makes contact
-     * @param role leader, follower or learner
+     * @param role leader, follower, learner or observer
      * @param reachable whether it was heard from recently; a follower knows this only of itself and the leader
      * @param chosenSlot the slot up to which it knows all chosen values, or -1 if unknown
      * @param appliedSlot the slot up to which it has applied them, or -1 if unknown
@@ -497,6 +497,16 @@ public sealed interface Reply {
                 long lagSlots,
                 long lastHeardMs) {
             this(id, host, http, incarnation, role, reachable, chosenSlot, appliedSlot, lagSlots, lastHeardMs, false);
+        }
+
+        /** Whether it is an observer. */
+        public boolean observes() {
+            return role.equals("observer");
+        }
+
+        /** Whether it counts for a majority. */
+        public boolean votes() {
+            return !observes() && !role.equals("learner");
         }
 
         /** Returns a copy of this replica with another {@code diskLow}. */

@@ -116,7 +116,8 @@ public sealed interface Request {
      * A request that changes the cell's members, leader or cluster version. The leader executes it directly, outside the replicated state
      * machine.
      */
-    sealed interface Administer extends Request permits AddReplica, RemoveReplica, MoveLeader, FinishUpgrade {}
+    sealed interface Administer extends Request
+            permits AddReplica, AddObserver, SetVote, RemoveReplica, MoveLeader, FinishUpgrade {}
 
     /**
      * Adds a replica, which catches up with the log before it votes. Succeeds if it is already a member with this address.
@@ -127,6 +128,12 @@ public sealed interface Request {
      * @param http port of the HTTP API
      */
     record AddReplica(int id, String host, int bus, int http) implements Administer {}
+
+    /** Adds a replica as an observer, which has the whole state and no vote. */
+    record AddObserver(AddReplica replica) implements Administer {}
+
+    /** Makes an observer a voter or, if {@code votes} is false, any member an observer. */
+    record SetVote(int id, boolean votes) implements Administer {}
 
     /**
      * Removes a replica.

@@ -52,6 +52,16 @@ public record Configuration(List<Member> members) {
         return member(id).filter(Member::voter).isPresent();
     }
 
+    /** Whether the replica with this id is an observer. */
+    public boolean isObserver(int id) {
+        for (Member member : members) {
+            if (member.id() == id) {
+                return member.isObserver();
+            }
+        }
+        return false;
+    }
+
     /** Whether the replica with this id is a member with this data directory. */
     public boolean has(int id, long incarnation) {
         for (Member member : members) {
@@ -123,7 +133,7 @@ public record Configuration(List<Member> members) {
         return voters().size() - majority();
     }
 
-    /** Whether {@code replicas} contains a majority of the voters. Learners, unknown ids and duplicates do not count. */
+    /** Whether {@code replicas} contains a majority of the voters. Other members, unknown ids and duplicates do not count. */
     public boolean isQuorum(Collection<Integer> replicas) {
         int count = 0;
         for (Integer voter : voters()) {
@@ -151,7 +161,7 @@ public record Configuration(List<Member> members) {
     @Override
     public String toString() {
         return Arrays.toString(members.stream()
-                .map(each -> each.id() + (each.voter() ? "" : "?"))
+                .map(each -> each.id() + (each.voter() ? "" : each.isObserver() ? "o" : "?"))
                 .toArray());
     }
 }

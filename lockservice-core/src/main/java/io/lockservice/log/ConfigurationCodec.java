@@ -9,13 +9,22 @@ import java.util.List;
 
 /** Encodes a configuration as part of a larger message or record, which has its own version. */
 public final class ConfigurationCodec {
+    private static final List<Member.Role> ROLES = List.of(Member.Role.values());
+
     private ConfigurationCodec() {}
+
+    private static Member.Role role(int tag) {
+        if (tag >= ROLES.size()) {
+            throw new WireException("no role of a member has the tag " + tag);
+        }
+        return ROLES.get(tag);
+    }
 
     /** Appends {@code configuration} to {@code out}. */
     public static void write(WireWriter out, Configuration configuration) {
         out.number(configuration.members().size());
         for (Member member : configuration.members()) {
-            out.number(member.id()).fixed64(member.incarnation()).bool(member.voter());
+            out.number(member.id()).fixed64(member.incarnation()).tag(ROLES.indexOf(member.role()));
             out.text(member.host()).number(member.bus()).number(member.http());
         }
     }
@@ -27,7 +36,7 @@ public final class ConfigurationCodec {
         try {
             for (int i = 0; i < count; i++) {
                 members.add(new Member(
-                        in.smallNumber(), in.fixed64(), in.bool(), in.text(), in.smallNumber(), in.smallNumber()));
+                        in.smallNumber(), in.fixed64(), role(in.tag()), in.text(), in.smallNumber(), in.smallNumber()));
             }
             return new Configuration(members);
         } catch (InvariantViolation senseless) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the leader knows about all other members, voters and learners.
+ * What the leader knows about all other members, whatever their role.
  *
  * <p>A follower that stops answering gets only heartbeats until it answers again.
  */
@@ -134,11 +134,13 @@ final class Followers {
         }
     }
 
-    /** The lowest slot that a follower has last reported, also a silent one. {@link Long#MAX_VALUE} if there are no followers. */
+    /** The lowest slot that a follower has last reported, also a silent one, but no observer. {@link Long#MAX_VALUE} if there are no followers. */
     long slowestSlot() {
         long slowest = Long.MAX_VALUE;
-        for (Follower follower : all.values()) {
-            slowest = Math.min(slowest, follower.chosenSlot);
+        for (Map.Entry<Integer, Follower> each : all.entrySet()) {
+            if (!membership.configuration().isObserver(each.getKey())) {
+                slowest = Math.min(slowest, each.getValue().chosenSlot);
+            }
         }
         return slowest;
     }
@@ -172,7 +174,7 @@ final class Followers {
     }
 
     /**
-     * The learners that are close enough to {@code leaderSlot}, the leader's chosen prefix, to become voters. A learner
+     * The learners and observers that are close enough to {@code leaderSlot}, the leader's chosen prefix, to become voters. A learner
      * without any state is excluded: as a voter it would make the cell look as if it could lose another disk.
      */
     List<Integer> learnersCaughtUp(long leaderSlot) {

@@ -187,7 +187,7 @@ final class Leader {
         return next.reachedByQuorum(known, -1);
     }
 
-    /** Returns the ids of the non-voting members (learners) that have enough of the log to become voters. */
+    /** Returns the ids of the non-voting members that have enough of the log to become voters. */
     List<Integer> learnersCaughtUp() {
         return followers.learnersCaughtUp(chosenSlot);
     }

@@ -360,7 +360,7 @@ public final class Leadership {
         return leader != null && leader.canLead(replica);
     }
 
-    /** The learners that have nearly the whole log. Empty if this replica does not lead. */
+    /** The learners and observers that have nearly the whole log. Empty if this replica does not lead. */
     public List<Integer> learnersCaughtUp() {
         return leader == null ? List.of() : leader.learnersCaughtUp();
     }

@@ -257,6 +257,11 @@ public final class Learner {
         outOfOrder.add(message.entries());
         applyChunks();
         targetSlot = Math.max(targetSlot, message.chosenSlot());
+        if (message.chosenSlot() > log.chosenSlot()
+                && membership.configuration().isObserver(from)) {
+            // It may have become a voter in the slots that this replica lacks.
+            ahead = from;
+        }
         if (from == source) {
             askIfDone(nowNanos);
         }
@@ -372,8 +377,10 @@ public final class Learner {
 
     /** Asks the next peer for the log entries that this replica lacks. */
     public void askAnother(long nowNanos) {
-        source = peerAfter(source);
-        ask(nowNanos);
+        if (!sources().isEmpty()) {
+            source = peerAfter(source);
+            ask(nowNanos);
+        }
     }
 
     private void ask(long nowNanos) {
@@ -408,10 +415,14 @@ public final class Learner {
 
     /**
      * The peers to ask. Includes the one that reported a longer prefix: after an old checkpoint was installed, all
-     * members that this replica knows may be gone.
+     * members that this replica knows may be gone. A voter asks no other observer, which may be far away or frozen.
      */
     private List<Integer> sources() {
-        return Stream.concat(membership.others().stream(), Stream.of(ahead).filter(id -> id != 0))
+        return Stream.concat(
+                        membership.others().stream()
+                                .filter(id -> !membership.isVoter()
+                                        || !membership.configuration().isObserver(id)),
+                        Stream.of(ahead).filter(id -> id != 0))
                 .distinct()
                 .sorted()
                 .toList();

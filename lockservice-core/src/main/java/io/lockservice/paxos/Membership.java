@@ -14,6 +14,7 @@ public final class Membership {
     private final long incarnation;
     private Configuration configuration;
     private final Set<Integer> left = new HashSet<>();
+    private final Set<Long> formerData = new HashSet<>();
     private boolean wasMember;
 
     /** {@code incarnation} is that of this replica's data. */
@@ -31,6 +32,7 @@ public final class Membership {
 
     /** The configuration changed to {@code next}. */
     void become(Configuration next) {
+        configuration.members().forEach(each -> formerData.add(each.incarnation()));
         left.addAll(configuration.ids());
         left.removeAll(next.ids());
         configuration = next;
@@ -48,6 +50,11 @@ public final class Membership {
      */
     public boolean hasLeft(int replica) {
         return left.contains(replica);
+    }
+
+    /** Whether this process has seen a member with these data in an earlier configuration. */
+    public boolean had(long dataIncarnation) {
+        return formerData.contains(dataIncarnation);
     }
 
     /** Whether this replica was a member and no longer is. */

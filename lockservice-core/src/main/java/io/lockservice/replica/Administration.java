@@ -11,10 +11,14 @@ import io.lockservice.log.Member;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Membership;
 import io.lockservice.paxos.Paxos;
+import io.lockservice.replica.peers.FullHeaps;
+import io.lockservice.request.Footprint;
+import io.lockservice.wire.Feature;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -22,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members of the cell, or its leader, when an operator asks for it. Replicas are added and removed one at a
- * time, and a new one starts as a learner. A request is answered once the new configuration is in force, so a retry
+ * time, and a new one starts as a learner or an observer. A request is answered once the new configuration is in force, so a retry
  * that goes to a later leader changes nothing twice.
  */
 final class Administration {
@@ -33,6 +37,9 @@ final class Administration {
     private static final long WAIT_FOR_OTHERS_NANOS = 1_000_000_000;
 
     private final int self;
+    private final Configuration listed;
+    private final VersionDuties levels;
+    private final FullHeaps heaps;
     private final Membership membership;
     private final Leadership leadership;
     private final BiConsumer<RequestId, Reply> answer;
@@ -42,8 +49,16 @@ final class Administration {
     /** A request that waits until {@code endNanos} for another change to finish. */
     private record Delayed(Request.Administer request, long endNanos) {}
 
-    Administration(int self, Paxos paxos, BiConsumer<RequestId, Reply> answer) {
-        this.self = self;
+    Administration(
+            ReplicaSettings settings,
+            Paxos paxos,
+            VersionDuties levels,
+            FullHeaps heaps,
+            BiConsumer<RequestId, Reply> answer) {
+        this.self = settings.replicaId();
+        this.listed = settings.configuration();
+        this.levels = levels;
+        this.heaps = heaps;
         this.membership = paxos.membership();
         this.leadership = paxos.leadership();
         this.answer = answer;
@@ -70,7 +85,9 @@ final class Administration {
                             ProblemCode.REPLICA_UNAVAILABLE,
                             successor == 0
                                     ? "no other replica can lead now"
-                                    : "replica " + successor + " cannot lead now")));
+                                    : membership.configuration().isObserver(successor)
+                                            ? "replica " + successor + " is an observer; promote it first"
+                                            : "replica " + successor + " cannot lead now")));
         } else {
             answer.accept(requestId, new Reply.Done());
             if (successor != self) {
@@ -91,6 +108,11 @@ final class Administration {
             return;
         }
         Problem problem = refusal(request, now, nowNanos);
+        if (problem != null && problem.code() == ProblemCode.REPLICA_UNAVAILABLE && nowNanos - asked.endNanos() < 0) {
+            // A new leader has not heard of the observer's progress yet.
+            delayed.put(requestId, asked);
+            return;
+        }
         if (problem == null && !leadership.reconfigure(next(request, now), isForced(request), nowNanos)) {
             problem = inProgress();
         }
@@ -109,38 +131,81 @@ final class Administration {
         if (request instanceof Request.RemoveReplica remove) {
             return membership.hasLeft(remove.id());
         }
-        return request instanceof Request.AddReplica add
-                && now.member(add.id())
-                        .filter(each ->
-                                each.host().equals(add.host()) && each.bus() == add.bus() && each.http() == add.http())
-                        .isPresent();
+        if (request instanceof Request.SetVote vote) {
+            return vote.votes() ? now.isVoter(vote.id()) : now.isObserver(vote.id());
+        }
+        Member added = added(request);
+        return now.member(added.id())
+                .filter(each -> each.asLearner(0).equals(added))
+                .isPresent();
+    }
+
+    private static Member added(Request.Administer request) {
+        if (request instanceof Request.AddObserver observer) {
+            return added(observer.replica()).asObserver();
+        }
+        Request.AddReplica add = (Request.AddReplica) request;
+        return new Member(add.id(), 0, false, add.host(), add.bus(), add.http());
     }
 
     private @Nullable Problem refusal(Request.Administer request, Configuration now, long nowNanos) {
-        List<Member> learners =
-                now.members().stream().filter(each -> !each.voter()).toList();
-        if (request instanceof Request.AddReplica add) {
-            Member there = now.member(add.id()).orElse(null);
-            if (there != null) {
-                return new Problem(
-                        ProblemCode.REPLICA_EXISTS,
-                        "replica " + add.id() + " is at " + there.host() + ", bus " + there.bus() + ", http "
-                                + there.http());
-            }
-            return learners.isEmpty() && !leadership.isReconfiguring() ? null : inProgress();
+        if (Footprint.of(request).feature() == Feature.OBSERVERS && !levels.has(Feature.OBSERVERS)) {
+            return new Problem(
+                    ProblemCode.REPLICA_TOO_OLD,
+                    "nothing was done: members can still go back to a version without observers; run lockctl upgrade finish");
+        } else if (request instanceof Request.RemoveReplica remove) {
+            return whyNotLeave(remove.id(), remove.force(), now, nowNanos);
+        } else if (request instanceof Request.SetVote vote) {
+            return vote.votes() ? whyNoVote(vote.id(), now, nowNanos) : whyNotLeave(vote.id(), false, now, nowNanos);
         }
-        Request.RemoveReplica remove = (Request.RemoveReplica) request;
-        Member leaving = now.member(remove.id()).orElse(null);
-        if (leaving == null) {
-            return unknown(remove.id());
+        Member added = added(request);
+        Member there = now.member(added.id()).orElse(null);
+        if (there != null) {
+            return new Problem(
+                    ProblemCode.REPLICA_EXISTS,
+                    "replica " + there.id() + " is at " + there.host() + ", bus " + there.bus() + ", http "
+                            + there.http()
+                            + (there.isObserver() == added.isObserver()
+                                    ? ""
+                                    : ", in another role; change that with lockctl members promote or demote"));
         }
-        boolean othersLearn = learners.stream().anyMatch(each -> each.id() != remove.id());
-        if (leadership.isReconfiguring() || (leaving.voter() && othersLearn)) {
+        return leadership.isReconfiguring() || (added.isLearner() && hasLearner(now)) ? inProgress() : null;
+    }
+
+    /** A learner is a change of the voters that is under way. */
+    private static boolean hasLearner(Configuration now) {
+        return now.members().stream().anyMatch(Member::isLearner);
+    }
+
+    /** To the voters, a member that becomes an observer is one that leaves. */
+    private @Nullable Problem whyNotLeave(int id, boolean isForced, Configuration now, long nowNanos) {
+        if (now.member(id).isEmpty()) {
+            return unknown(id);
+        } else if (leadership.isReconfiguring() || (now.isVoter(id) && hasLearner(now))) {
             return inProgress();
         }
-        Configuration next = now.without(remove.id());
-        boolean keepsQuorum = !next.voters().isEmpty() && (remove.force() || next.isQuorum(reachable(nowNanos)));
-        return keepsQuorum || !leaving.voter() ? null : atRisk(next, nowNanos);
+        Configuration next = now.without(id);
+        boolean keepsQuorum = !next.voters().isEmpty() && (isForced || next.isQuorum(reachable(nowNanos)));
+        return keepsQuorum || !now.isVoter(id) ? null : atRisk(next, nowNanos);
+    }
+
+    private @Nullable Problem whyNoVote(int id, Configuration now, long nowNanos) {
+        if (now.member(id).isEmpty()) {
+            return unknown(id);
+        } else if (leadership.isReconfiguring() || hasLearner(now)) {
+            return inProgress();
+        } else if (heaps.isTooSmall(id)) {
+            return new Problem(
+                    ProblemCode.REPLICA_UNAVAILABLE,
+                    "observer " + id + " has too little heap for the state; restart it with a larger -Xmx");
+        }
+        return leadership.learnersCaughtUp().contains(id)
+                        && leadership.view(id, nowNanos).keepsUp()
+                ? null
+                : new Problem(
+                        ProblemCode.REPLICA_UNAVAILABLE,
+                        "observer " + id
+                                + " does not answer, or is behind with the log; try again once lockctl status shows no lag");
     }
 
     private Problem atRisk(Configuration next, long nowNanos) {
@@ -173,10 +238,13 @@ final class Administration {
     }
 
     private static Configuration next(Request.Administer request, Configuration now) {
-        if (request instanceof Request.AddReplica add) {
-            return now.with(new Member(add.id(), 0, false, add.host(), add.bus(), add.http()));
+        if (request instanceof Request.SetVote vote) {
+            return now.member(vote.id())
+                    .map(vote.votes() ? Member::asVoter : Member::asObserver)
+                    .map(now::with)
+                    .orElse(now);
         }
-        return now.without(((Request.RemoveReplica) request).id());
+        return request instanceof Request.RemoveReplica remove ? now.without(remove.id()) : now.with(added(request));
     }
 
     private static Problem unknown(int replica) {
@@ -198,11 +266,13 @@ final class Administration {
     /**
      * A replica is running with data that the configuration does not list. If it was just added, or lost its data, it
      * becomes a learner with the new data: it must not vote, because the promises in the old data are lost. If it was
-     * never added, nothing happens.
+     * never added, it joins only as an observer that this leader's file lists.
      */
     void met(int replica, long incarnation, long nowNanos) {
         Configuration now = membership.configuration();
-        Member known = now.member(replica).orElse(null);
+        Member known = now.member(replica)
+                .or(() -> listedObserver(replica, incarnation))
+                .orElse(null);
         if (replica == self || known == null || known.incarnation() == incarnation || !leadership.isLeading()) {
             return;
         }
@@ -210,6 +280,12 @@ final class Administration {
         if (next.isQuorum(reachable(nowNanos))) {
             leadership.reconfigure(next, false, nowNanos);
         }
+    }
+
+    /** One that was removed must not come back before it has stopped. */
+    private Optional<Member> listedObserver(int replica, long incarnation) {
+        return listed.member(replica)
+                .filter(each -> each.isObserver() && levels.has(Feature.OBSERVERS) && !membership.had(incarnation));
     }
 
     /**
@@ -259,6 +335,7 @@ final class Administration {
                         ? new Reply.Done()
                         : new Reply.Failed(givenUp(request, nowNanos))));
         leadership.learnersCaughtUp().stream()
+                .filter(id -> !membership.configuration().isObserver(id))
                 .findFirst()
                 .flatMap(membership.configuration()::member)
                 .ifPresent(learner ->

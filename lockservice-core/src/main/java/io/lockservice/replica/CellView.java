@@ -82,7 +82,8 @@ record CellView(
         int id = member.id();
         PeerView view = of(id);
         long lag = view.chosenSlot() < 0 ? -1 : Math.max(0, chosenSlot - view.chosenSlot());
-        String role = id == leader ? "leader" : member.voter() ? "follower" : "learner";
+        String role =
+                id == leader ? "leader" : member.voter() ? "follower" : member.isObserver() ? "observer" : "learner";
         return new Reply.ReplicaState(
                 id,
                 member.host(),

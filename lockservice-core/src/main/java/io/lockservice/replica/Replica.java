@@ -173,7 +173,7 @@ public final class Replica {
         levels = new VersionDuties(settings, state, paxos, versions, this::administered);
         identity = new CellIdentity(settings, recovered.backup() != null, paxos, state::level);
         deadlineChecks = new DeadlineCheckSchedule(settings.values().get(CLOCK_TICK_MS), nowNanos);
-        administration = new Administration(self, paxos, this::administered);
+        administration = new Administration(settings, paxos, levels, heaps, this::administered);
         bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
         newTerm = () ->
                 new LeaderTerm(self, state, host, settings.values(), settings.chunkSize(), settings.noteEveryMs());
@@ -453,9 +453,27 @@ public final class Replica {
                         paxos.chosenSlot(),
                         id -> leadership.view(id, nowNanos),
                         diskSpace::room,
-                        id -> links.healthOf(id, configuration().ids()))
+                        this::healthOf)
                 .describe(state)
                 .withLevel(levels.describe());
+    }
+
+    private Reply.ReplicaHealth healthOf(int id) {
+        Reply.ReplicaHealth said = links.healthOf(id, configuration().ids());
+        return heaps.isTooSmall(id)
+                ? new Reply.ReplicaHealth(id, "has too little heap for the state", said.priority(), said.links())
+                : said;
+    }
+
+    /**
+     * Whether this replica is an observer that must stop, because the state has outgrown its heap. The margin is for a heap that is only a
+     * little smaller than those of the voters.
+     */
+    public boolean hasOutgrownHeap() {
+        long limit = heaps.limitBytes();
+        return limit < state.heapLimitBytes()
+                && configuration().isObserver(id())
+                && state.heapBytes() - limit > limit / 4;
     }
 
     private void apply(LogEntry entry) {
@@ -521,7 +539,7 @@ public final class Replica {
     public ReplicaStatus status() {
         String obstacle = obstacle();
         return new ReplicaStatus(
-                leadership.role(),
+                configuration().isObserver(id()) ? "observer" : leadership.role(),
                 leadership.leader(),
                 obstacle.isEmpty(),
                 obstacle,

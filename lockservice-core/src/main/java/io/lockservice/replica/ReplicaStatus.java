@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * How a replica sees itself, for health checks and operators.
  *
- * @param role leader, candidate or follower
+ * @param role leader, candidate, follower or observer
  * @param leader the current leader as far as this replica knows, 0 for none
  * @param ready whether it can serve clients
  * @param notReadyReason why it is not ready, as a message for operators. Empty if it is ready

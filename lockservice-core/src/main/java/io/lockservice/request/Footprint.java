@@ -119,6 +119,8 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
                 it.on(Scope.SESSION).ofSession(((Request.GetSession) request).session());
             case GET_USAGE -> it.about(((Request.GetUsage) request).principal());
             case ADD_REPLICA -> addReplica(it, (Request.AddReplica) request);
+            case ADD_OBSERVER -> addReplica(it, ((Request.AddObserver) request).replica());
+            case SET_VOTE -> setVote(it, (Request.SetVote) request);
             case REMOVE_REPLICA -> removeReplica(it, (Request.RemoveReplica) request);
             case MOVE_LEADER -> it.about(Integer.toString(((Request.MoveLeader) request).replica()));
             case TRANSACTION, LIST_SESSIONS, LIST_SESSIONS_OF_ONE, GET_CELL, FINISH_UPGRADE -> it;
@@ -239,6 +241,10 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
 
     private static Operation addReplica(Operation it, Request.AddReplica request) {
         return it.about(request.id() + " " + request.host());
+    }
+
+    private static Operation setVote(Operation it, Request.SetVote request) {
+        return it.about(request.id() + (request.votes() ? " voter" : " observer"));
     }
 
     private static Operation removeReplica(Operation it, Request.RemoveReplica request) {

@@ -18,6 +18,7 @@ import static io.lockservice.wire.Feature.FORCED_TOKENS;
 import static io.lockservice.wire.Feature.HISTORY;
 import static io.lockservice.wire.Feature.LEDGERS;
 import static io.lockservice.wire.Feature.LEVELS;
+import static io.lockservice.wire.Feature.OBSERVERS;
 import static io.lockservice.wire.Feature.PARTS;
 import static io.lockservice.wire.Feature.RAISED_COUNTS;
 import static io.lockservice.wire.Feature.ZNODE_ROOT;
@@ -77,6 +78,8 @@ public enum RequestKind {
     GET_USAGE(Request.GetUsage.class, 39, CLOSING, LONG_READ, SELF_OR_OPERATORS, null),
     ADD_REPLICA(Request.AddReplica.class, 40, null, WRITE, OPERATORS, "add-replica"),
     REMOVE_REPLICA(Request.RemoveReplica.class, 41, null, WRITE, OPERATORS, "remove-replica"),
+    ADD_OBSERVER(Request.AddObserver.class, 44, OBSERVERS, WRITE, OPERATORS, "add-observer"),
+    SET_VOTE(Request.SetVote.class, 45, OBSERVERS, WRITE, OPERATORS, "change-role"),
     MOVE_LEADER(Request.MoveLeader.class, 42, null, WRITE, OPERATORS, "move-leader"),
     FINISH_UPGRADE(Request.FinishUpgrade.class, 43, LEVELS, WRITE, OPERATORS, "finish-upgrade"),
     GET_PART_OF_SESSION(Request.GetSession.class, 50, PARTS, LONG_READ, OWNER_OR_OPERATORS, null),

@@ -4,7 +4,9 @@ import io.lockservice.api.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,15 +19,13 @@ public final class Spares {
 
     private final Map<Integer, Reply.ReplicaState> voters = new TreeMap<>();
     private final Map<Integer, Reply.ReplicaHealth> health = new TreeMap<>();
+    private final Set<Integer> observers = new TreeSet<>();
     private final int majority;
 
     /** For the cell as its leader has described it. */
     public Spares(Reply.CellState cell) {
-        this(
-                cell.replicas().stream()
-                        .filter(each -> !each.role().equals("learner"))
-                        .toList(),
-                cell.health());
+        this(cell.replicas().stream().filter(Reply.ReplicaState::votes).toList(), cell.health());
+        cell.replicas().stream().filter(Reply.ReplicaState::observes).forEach(each -> observers.add(each.id()));
     }
 
     /** For these voters. {@code told} is null if the leader is too old to tell their health. */
@@ -57,7 +57,7 @@ public final class Spares {
         // If the cell refuses to grow already, an operator must be able to restart a replica with a larger disk.
         boolean lowDisksCount = !hasRoomyMajority();
         List<Integer> left = able(lowDisksCount, replica);
-        if (canWrite(left)) {
+        if (canWrite(left) || observers.contains(replica)) {
             return "";
         }
         List<String> reasons = new ArrayList<>();

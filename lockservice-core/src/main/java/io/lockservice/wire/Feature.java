@@ -137,6 +137,9 @@ public enum Feature {
     /** A follower asks the leader for its position, and then answers reads from its own state. */
     FOLLOWER_READS(10),
 
+    /** A member can be an observer. Earlier versions cannot read a configuration that has one. */
+    OBSERVERS(10, Feature.NO_RULES, Start.AFTER_FINISH),
+
     /** The cell opens a session for one lock or instance, and ends it with that. */
     IMPLICIT_SESSIONS(10, Feature.NO_RULES, Start.AFTER_FINISH),
 

@@ -15,6 +15,7 @@ import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.log.Member;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
@@ -73,6 +74,10 @@ final class Drawn implements Observer, ChosenLog.Reader {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Respond respond) {
                 replied(respond.answer().reply());
+            } else if (effect instanceof Effect.Reconfigured changed
+                    && changed.configuration().members().stream().anyMatch(Member::isObserver)) {
+                features.add(Feature.OBSERVERS);
+                mark(changed.configuration().isObserver(host.id()), "a replica observes");
             } else if (effect instanceof Effect.TakeCheckpoint) {
                 use(
                         Feature.EVENT_BLOCKS,

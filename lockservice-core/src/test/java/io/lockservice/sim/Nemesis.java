@@ -55,6 +55,8 @@ final class Nemesis {
         this.marks = marks;
         this.upgrades = new Upgrades(cluster, plan.guards().firstVersion(), random, marks);
         this.faults = new ArrayList<>(plan.faults());
+        faults.addAll(Collections.nCopies(
+                plan.faults().contains(Plan.Fault.CHANGE_ROLE) ? faults.size() / 2 : 0, Plan.Fault.CHANGE_ROLE));
         // An upgrade takes several steps.
         faults.addAll(Collections.nCopies(
                 plan.faults().contains(Plan.Fault.UPGRADE) ? faults.size() / 2 : 0, Plan.Fault.UPGRADE));
@@ -99,7 +101,9 @@ final class Nemesis {
         }
         Plan.Fault fault = faults.get(random.nextInt(faults.size()));
         Host host = victim();
-        if (fault == Plan.Fault.WIPE ? !mayWipe(host) : fault == Plan.Fault.RECONFIGURE && !mayReconfigure()) {
+        if (fault == Plan.Fault.WIPE
+                ? !mayWipe(host)
+                : (fault == Plan.Fault.RECONFIGURE || fault == Plan.Fault.CHANGE_ROLE) && !mayReconfigure()) {
             start();
             return;
         }
@@ -145,6 +149,7 @@ final class Nemesis {
             case RESTART_GRANTOR -> restartGrantor(host);
             case TAKE_TURNS -> takeTurns(host);
             case RECONFIGURE -> reconfigure(host);
+            case CHANGE_ROLE -> changeRole(host);
             case WIPE -> wipe(host);
             case DISK_FULL -> fillDisks(host);
             case NEW_SETTINGS -> {
@@ -414,8 +419,21 @@ final class Nemesis {
         return cluster.scheduler().now() - wipedNanos >= LONG_AFTER_NANOS && isWhole();
     }
 
+    /** Adds a spare as an observer, or gives a member the role that it does not have. */
+    private void changeRole(Host through) {
+        int id = random.nextInt(4) == 0
+                ? through.id()
+                : 1 + random.nextInt(cluster.hosts().size());
+        Configuration cell = decided.configuration();
+        Request request = cell == null || cell.member(id).isEmpty()
+                ? new Request.AddObserver(new Request.AddReplica(id, "replica-" + id, 1, 1))
+                : new Request.SetVote(id, cell.isObserver(id));
+        if (through.version() == Version.CURRENT) {
+            change(through, id, request);
+        }
+    }
+
     private void reconfigure(Host through) {
-        reconfiguredNanos = cluster.scheduler().now();
         boolean add = random.nextBoolean();
         List<Integer> members = cluster.members().stream().map(Host::id).toList();
         List<Integer> ids = cluster.hosts().stream()
@@ -426,6 +444,11 @@ final class Nemesis {
         Request request = add
                 ? new Request.AddReplica(id, "replica-" + id, 1, 1)
                 : new Request.RemoveReplica(id, random.nextInt(4) == 0);
+        change(through, id, request);
+    }
+
+    private void change(Host through, int id, Request request) {
+        reconfiguredNanos = cluster.scheduler().now();
         cluster.host(id).start();
         through.call(
                 ClientCall.of(request),

@@ -113,7 +113,10 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         STOP_IN_ORDER,
 
         /** Give the links of one replica a small bandwidth for a while. */
-        SLOW_LINE
+        SLOW_LINE,
+
+        /** Add an observer, make one a voter, or make a voter one. */
+        CHANGE_ROLE
     }
 
     /** Drawn after the older faults, so that older seeds keep their runs. */
@@ -244,6 +247,21 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
             more.remove(Fault.UPGRADE);
         }
         return new Plan(conditions.with(eager).withSpares(spares), crowd, more, calmMs, safetyMs + 2_000, versions);
+    }
+
+    /** The same plan with two spares, and with roles that change. */
+    Plan withObservers() {
+        if (isForgetful()) {
+            return this;
+        }
+        Set<Fault> more = EnumSet.of(Fault.CHANGE_ROLE, Fault.RECONFIGURE);
+        more.addAll(faults);
+        // Few runs finish their upgrade early enough for an observer, so few begin with one.
+        Guards versions = guards.owners() == 0 ? guards : guards.upgraded();
+        if (versions.firstVersion() == Version.CURRENT) {
+            more.remove(Fault.UPGRADE);
+        }
+        return new Plan(conditions.withSpares(2), crowd, more, calmMs, safetyMs + 2_000, versions);
     }
 
     /** The same plan with slow lines. */

@@ -104,6 +104,9 @@ public final class Simulation {
      */
     private static final long FIRST_READING = 100_000_000;
 
+    /** In these millions after {@link #FIRST_READING}, cells have observers. Each stands here as often as it should be drawn. */
+    private static final List<Long> OBSERVER_MILLIONS = List.of(12L, 13L, 12L, 22L, 12L, 12L, 12L);
+
     /** The released versions. */
     static final List<Integer> RELEASES = List.of(1, 6, 7, 8, 9);
 
@@ -123,17 +126,20 @@ public final class Simulation {
     private Simulation(long wholeSeed, Trace trace) {
         seed = wholeSeed % FIRST_READING;
         boolean followersRead = seed != wholeSeed;
+        boolean hasObservers = followersRead && OBSERVER_MILLIONS.contains(Math.abs(seed) / MILLION);
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
         // A longer list would change the run of each seed. The other cells begin with the current version.
-        List<Integer> releases = RELEASES.subList(0, followersRead ? 5 : isRestoring(seed) ? 4 : 2);
+        List<Integer> releases =
+                hasObservers ? List.of(9) : RELEASES.subList(0, followersRead ? 5 : isRestoring(seed) ? 4 : 2);
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan, releases) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
         boolean skips = Math.abs(seed) > FIRST_SKIPPING && (!isRestoring(seed) || Math.abs(seed) / MILLION % 2 == 1);
         Plan skipping = skips ? brief.skippingLog(forPlan, Math.abs(seed) % 4 >= 2) : brief;
-        plan = isOverSites(seed) ? skipping.overSites() : skipping;
+        Plan placed = isOverSites(seed) ? skipping.overSites() : skipping;
+        plan = hasObservers ? placed.withObservers() : placed;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -153,6 +159,9 @@ public final class Simulation {
         invariants.add(level);
         for (Host host : cluster.hosts()) {
             host.install(plan.guards().firstVersion());
+            if (plan.faults().contains(Plan.Fault.CHANGE_ROLE) && Math.abs(seed) % 3 == 0) {
+                host.listObserver(cluster.hosts().size());
+            }
             host.forwardReads(!followersRead);
             host.loseReports(!isOverSites(seed));
             host.prefer(isOverSites(seed) && !plan.isForgetful() ? forPlan.nextInt(3) : 0);
@@ -237,6 +246,12 @@ public final class Simulation {
     /** The same for the runs {@linkplain #FIRST_OVER_SITES over sites}. */
     public static long siteSeed(long number) {
         long seed = FIRST_READING + FIRST_OVER_SITES + number;
+        return number % 2 == 0 ? -seed : seed;
+    }
+
+    /** The same for the runs with observers. */
+    public static long observerSeed(long number) {
+        long seed = FIRST_READING + MILLION * OBSERVER_MILLIONS.get((int) (number % OBSERVER_MILLIONS.size())) + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
@@ -339,7 +354,7 @@ public final class Simulation {
     }
 
     private boolean votesWithItsData(Member member) {
-        return member.voter()
+        return !member.isLearner()
                 && member.incarnation() == cluster.host(member.id()).dataIncarnation();
     }
 
@@ -425,7 +440,11 @@ public final class Simulation {
             new TrueHealth(cluster, plan.conditions().syncNanos(), random, marks).check();
             serveAgain();
         }
-        int highest = cluster.members().stream().mapToInt(Host::priority).max().orElse(0);
+        int highest = cluster.up(cluster.awaitLeader()).configuration().voters().stream()
+                .map(cluster::host)
+                .mapToInt(Host::priority)
+                .max()
+                .orElse(0);
         marks.hit(
                 cluster.host(cluster.awaitLeader()).priority() < highest ? "leader not preferred" : "leader preferred");
         await(PREFERRED_WITHIN_MS, "the preferred replica does not lead", () -> {

@@ -43,6 +43,9 @@ class SimulationTest {
     /** The number of further runs with slow lines, priorities and faults that last. */
     private static final long SITE_SEEDS = Long.getLong("sim.siteSeeds", SEEDS / 8);
 
+    /** The number of further runs with observers and changes of role. */
+    private static final long OBSERVER_SEEDS = Long.getLong("sim.observerSeeds", SEEDS / 8);
+
     /** Only leaders of earlier versions stretch leases, and only the server checks instances. */
     private static final List<String> NEVER_DRAWN = List.of(
             "Feature.STATUSES",
@@ -62,6 +65,8 @@ class SimulationTest {
             return;
         }
         Marks marks = liveOnAllCores(Stream.of(
+                        LongStream.range(FIRST_SEED, FIRST_SEED + OBSERVER_SEEDS)
+                                .map(Simulation::observerSeed),
                         LongStream.range(FIRST_SEED, FIRST_SEED + SITE_SEEDS).map(Simulation::siteSeed),
                         LongStream.range(FIRST_SEED, FIRST_SEED + SKIPPING_SEEDS)
                                 .map(Simulation::skippingSeed),
@@ -139,7 +144,8 @@ class SimulationTest {
 
     private static void everythingWasDrawn(Marks marks) {
         List<String> lacking = marks.counts().keySet().stream()
-                .filter(mark -> mark.startsWith(Drawn.LACKS) && marks.of(mark) == SEEDS + SKIPPING_SEEDS + SITE_SEEDS)
+                .filter(mark -> mark.startsWith(Drawn.LACKS)
+                        && marks.of(mark) == SEEDS + SKIPPING_SEEDS + SITE_SEEDS + OBSERVER_SEEDS)
                 .map(mark -> mark.substring(Drawn.LACKS.length()))
                 .toList();
         assertEquals(NEVER_DRAWN, lacking, "no run has used these; extend RandomRequests, or Drawn for a feature");
@@ -155,7 +161,7 @@ class SimulationTest {
         assertAll(Simulation.RELEASES.stream()
                 .map(version -> "began with version " + version)
                 .map(path -> () -> assertTrue(marks.of(path) >= 10, marks.of(path) + " cells " + path)));
-        // Only the few runs that skip the log, or are over sites, can take these.
+        // Only the few runs that skip the log, have observers or are over sites can take these.
         assertAll(Stream.of(
                         "log skipped",
                         "change of members skipped",
@@ -166,6 +172,9 @@ class SimulationTest {
                         "ready beside faults",
                         "not ready beside faults",
                         "tolerance 1 tried",
+                        "a replica observes",
+                        "AddObserver done",
+                        "SetVote done",
                         "stop allowed",
                         "stop refused",
                         "leader not preferred")

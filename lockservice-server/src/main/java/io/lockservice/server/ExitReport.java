@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.server.config.ExitStatus;
+import io.lockservice.server.driver.ObserverTooSmall;
 import io.lockservice.server.driver.ReplicaDiverged;
 import io.lockservice.server.driver.ReplicaRemoved;
 import io.lockservice.server.storage.UnusableDataException;
@@ -43,6 +44,8 @@ record ExitReport(ExitStatus status, String line, boolean needsTrace) {
     private static ExitStatus statusOf(Throwable cause) {
         if (cause instanceof ReplicaRemoved) {
             return ExitStatus.DONE;
+        } else if (cause instanceof ObserverTooSmall) {
+            return ExitStatus.INVALID;
         }
         boolean isOfData = cause instanceof UnusableDataException
                 || cause instanceof JournalCorruption

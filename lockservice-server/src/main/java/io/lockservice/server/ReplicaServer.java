@@ -231,10 +231,12 @@ public final class ReplicaServer {
         }
     }
 
-    /** Waits until the cell has made this replica a voter again, and records that. */
+    /** Waits until the cell has made this replica a voter again, or it has caught up as an observer, and records that. */
     private static void noticeVote(int self, DataDirectory directory, ReplicaBus bus, ReplicaDriver driver) {
         bus.vertx().setPeriodic(LOOK_FOR_VOTE_MS, timer -> {
-            if (driver.configuration().isVoter(self, directory.dataIncarnation())) {
+            boolean observes =
+                    driver.configuration().isObserver(self) && driver.status().ready();
+            if (observes || driver.configuration().isVoter(self, directory.dataIncarnation())) {
                 bus.vertx().cancelTimer(timer);
                 Callable<Void> note = () -> {
                     Quarantine.votesAgain(directory.path());

@@ -212,8 +212,11 @@ public final class RequestCodec {
                 out.text(test.principal()).optionalText(test.acl());
             }
             case CACHED -> writeRequest(out, ((Request.Cached) request).read());
-            case ADD_REPLICA -> {
-                Request.AddReplica add = (Request.AddReplica) request;
+            case SET_VOTE -> out.number(((Request.SetVote) request).id()).bool(((Request.SetVote) request).votes());
+            case ADD_REPLICA, ADD_OBSERVER -> {
+                Request.AddReplica add = request instanceof Request.AddObserver observer
+                        ? observer.replica()
+                        : (Request.AddReplica) request;
                 out.number(add.id()).text(add.host()).number(add.bus()).number(add.http());
             }
             case REMOVE_REPLICA -> {
@@ -356,6 +359,8 @@ public final class RequestCodec {
             case EXPECT -> LedgerFields.readExpectRequest(in);
             case GET_USAGE -> new Request.GetUsage(in.optionalText(), in.text());
             case ADD_REPLICA -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());
+            case ADD_OBSERVER -> new Request.AddObserver((Request.AddReplica) readRequest(in, RequestKind.ADD_REPLICA));
+            case SET_VOTE -> new Request.SetVote(in.smallNumber(), in.bool());
             case REMOVE_REPLICA -> new Request.RemoveReplica(in.smallNumber(), in.bool());
             case MOVE_LEADER -> new Request.MoveLeader(in.smallNumber());
             case FINISH_UPGRADE -> new Request.FinishUpgrade();

@@ -119,6 +119,8 @@ public final class Queries {
                     CLOSE_HANDLE,
                     TRANSACTION,
                     ADD_REPLICA,
+                    ADD_OBSERVER,
+                    SET_VOTE,
                     REMOVE_REPLICA,
                     MOVE_LEADER,
                     FINISH_UPGRADE -> throw new InvariantViolation("the replicated state cannot answer " + request);

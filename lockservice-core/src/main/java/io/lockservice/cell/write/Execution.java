@@ -362,6 +362,8 @@ public final class Execution {
                     GET_USAGE,
                     GET_CELL,
                     ADD_REPLICA,
+                    ADD_OBSERVER,
+                    SET_VOTE,
                     REMOVE_REPLICA,
                     MOVE_LEADER,
                     FINISH_UPGRADE -> throw new InvariantViolation("only writes are commands, not " + request);

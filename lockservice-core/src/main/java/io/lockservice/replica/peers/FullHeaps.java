@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 /**
  * Which replicas have no heap for a larger state. Every replica holds the whole state, so the leader lets it grow only
  * while no replica reports a full heap. A replica that ran out of heap would stop and could not start again.
+ * Observers do not count.
  */
 public final class FullHeaps {
     private static final long TELL_EVERY_NANOS = 500_000_000;
@@ -87,9 +88,21 @@ public final class FullHeaps {
             limits.keySet().retainAll(membership.configuration().ids());
         }
         smallestBytes = limitBytes;
-        for (long each : limits.values()) {
-            smallestBytes = Math.min(smallestBytes, each);
-        }
+        limits.forEach((id, bytes) -> smallestBytes = counts(id) ? Math.min(smallestBytes, bytes) : smallestBytes);
+    }
+
+    private boolean counts(int id) {
+        return membership
+                .configuration()
+                .member(id)
+                .filter(each -> !each.isObserver())
+                .isPresent();
+    }
+
+    /** Whether an observer has told a limit that is below that of the cell, and that the state exceeds. */
+    public boolean isTooSmall(int id) {
+        return stateBytes.getAsLong() > limits.getOrDefault(id, Long.MAX_VALUE)
+                && limits.getOrDefault(id, 0L) < smallestBytes;
     }
 
     /** A peer reported that its heap is full. */
@@ -134,9 +147,6 @@ public final class FullHeaps {
 
     /** Whether this replica's heap is full, or another member has recently reported that its heap is. */
     public boolean isAny() {
-        return isOwnFull
-                || (!toldNanos.isEmpty()
-                        && toldNanos.keySet().stream()
-                                .anyMatch(membership.configuration().ids()::contains));
+        return isOwnFull || (!toldNanos.isEmpty() && toldNanos.keySet().stream().anyMatch(this::counts));
     }
 }

@@ -179,6 +179,8 @@ public final class RandomValues {
                 () -> new Request.ReadEvents(name(), random.nextBoolean(), maybe(this::position), small()),
                 () -> new Request.AddReplica(small(), text(), small(), small()),
                 () -> new Request.RemoveReplica(small(), random.nextBoolean()),
+                () -> new Request.AddObserver(new Request.AddReplica(small(), text(), small(), small())),
+                () -> new Request.SetVote(small(), small() % 2 == 0),
                 () -> new Request.MoveLeader(small()),
                 Request.ListHistoryRules::new,
                 () -> new Request.ListVersions(name(), random.nextBoolean(), small(), maybe(this::position)),

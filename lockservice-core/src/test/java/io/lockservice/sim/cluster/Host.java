@@ -50,7 +50,7 @@ public final class Host {
             String letter) {}
 
     private final Surroundings around;
-    private final ReplicaSettings settings;
+    private ReplicaSettings settings;
     private int chunkSize;
     private long noteEveryMs;
     private final Disk disk;
@@ -204,6 +204,26 @@ public final class Host {
     /** Sets the size of the chunks that later processes propose. */
     public void workInChunks(int size) {
         chunkSize = size;
+    }
+
+    /** Lists a spare as an observer in the file of the next process. */
+    public void listObserver(int id) {
+        Configuration listed =
+                settings.configuration().with(new Member(id, 0, Member.Role.OBSERVER, "replica-" + id, 1, 1));
+        settings = new ReplicaSettings(
+                settings.cell(),
+                id(),
+                settings.incarnation(),
+                settings.dataIncarnation(),
+                listed,
+                settings.seed(),
+                settings.values(),
+                settings.priority(),
+                settings.nodesPerStep(),
+                settings.chunkSize(),
+                settings.noteEveryMs(),
+                settings.earlier(),
+                settings.version());
     }
 
     /** Sets the settings of the next process. */

@@ -179,7 +179,9 @@ final class ModelMutantsTest {
     void everyRuleNamesAMutant(String name) throws IOException {
         String model = Files.readString(Path.of("src/test/spin", name + ".pml"));
         String ofClient = Files.readString(OF_CLIENT);
-        List<String> ofCore = Stream.concat(Mutants.ALL.stream(), ALL.stream().map(Caught::mutant))
+        List<String> ofCore = Stream.concat(
+                        Stream.concat(Mutants.ALL.stream(), Mutants.OF_OBSERVERS.stream()),
+                        ALL.stream().map(Caught::mutant))
                 .map(Mutant::name)
                 .toList();
         Map<String, String> mutants = Pattern.compile("(?m)^    (\\w+),(?: +// \\w+: )?(.*)$")

@@ -429,8 +429,8 @@ final class Mutants {
             new Mutant(
                     "two voters change at once",
                     "replica/Administration",
-                    "return now.without(((Request.RemoveReplica) request).id());",
-                    "return now.without(((Request.RemoveReplica) request).id()).without(now.voters().get(0));"),
+                    "now.without(remove.id())",
+                    "now.without(remove.id()).without(now.voters().get(0))"),
             new Mutant(
                     "later slots are decided before a change of members is",
                     "paxos/Leader",
@@ -639,6 +639,19 @@ final class Mutants {
                     "replica/Replica",
                     "preferred.tick(lastSeen, nowNanos);",
                     ""));
+
+    /** For runs with observers. */
+    static final List<Mutant> OF_OBSERVERS = List.of(
+            new Mutant(
+                    "an observer's vote counts",
+                    "log/Configuration",
+                    "int count = 0;",
+                    "long count = replicas.stream().filter(this::isObserver).count();"),
+            new Mutant(
+                    "a leader that has become an observer goes on",
+                    "paxos/Leader",
+                    "!membership.isVoter() ||",
+                    "!membership.isMember() ||"));
 
     /** For lives in which states are tampered with. */
     static final List<Mutant> OF_DIVERGENCE = List.of(

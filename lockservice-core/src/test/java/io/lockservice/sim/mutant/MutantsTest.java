@@ -44,6 +44,17 @@ class MutantsTest {
     }
 
     @Test
+    void everyObserverThatCountsIsNoticed() {
+        everyoneIsNoticed(
+                Mutants.OF_OBSERVERS,
+                SeedRunner.class,
+                LongStream.rangeClosed(1, SEEDS)
+                        .map(Simulation::observerSeed)
+                        .boxed()
+                        .toList());
+    }
+
+    @Test
     void everyFaultInComparingStatesIsNoticed() {
         everyoneIsNoticed(Mutants.OF_DIVERGENCE, DivergenceRunner.class, List.of());
     }

@@ -51,6 +51,10 @@ public record Restoration(List<String> lines) {
         if (!Files.isRegularFile(from)) {
             throw new RestoreRefused("there is no file " + from + "; name the backup with --from");
         }
+        if (config.configuration().isObserver(replicaId)) {
+            throw new RestoreRefused("replica " + replicaId
+                    + " is an observer in this file; use a file that lists the voters of the new cell");
+        }
         refuseClockBehind(from, nowUnixMs);
         progress.accept("restore: step 1 of 2, reading and checking " + from);
         CheckpointSummary summary;
@@ -112,9 +116,10 @@ public record Restoration(List<String> lines) {
         }
     }
 
-    /** The restored replica is the only voter. */
+    /** The restored replica is the only voter. Observers join later, as in a new cell. */
     private static Configuration members(CellConfig config, int replicaId, long dataIncarnation) {
         return new Configuration(config.replicas().stream()
+                .filter(each -> !each.observer())
                 .map(each -> new Member(
                         each.id(),
                         each.id() == replicaId ? dataIncarnation : 0,
@@ -160,7 +165,7 @@ public record Restoration(List<String> lines) {
 
     private static String others(CellConfig config, int replicaId) {
         List<String> others = config.replicas().stream()
-                .filter(each -> each.id() != replicaId)
+                .filter(each -> each.id() != replicaId && !each.observer())
                 .map(each -> Integer.toString(each.id()))
                 .toList();
         return others.isEmpty()

@@ -43,7 +43,7 @@ final class IndirectProbes {
     /** Returns what {@link #decide} makes of {@code own} and the findings of the others. */
     Future<ProbeResult> ask(Name instance, String target, ProbeResult own, ReplicaStatus leader, long timeoutMs) {
         List<Reply.ReplicaState> peers = leader.cell().replicas().stream()
-                .filter(each -> each.id() != leader.leader())
+                .filter(each -> each.id() != leader.leader() && !each.observes())
                 .toList();
         long number = ++lastNumber;
         Question question = new Question(target, new HashSet<>(), new ArrayList<>(List.of(own)), Promise.promise());
@@ -51,7 +51,7 @@ final class IndirectProbes {
         boolean asksAll = question.silent.size() == peers.size();
         if (question.silent.isEmpty()) {
             // A leader that has lost all other voters is probably cut off itself.
-            boolean isCutOff = peers.stream().anyMatch(each -> !each.role().equals("learner"));
+            boolean isCutOff = peers.stream().anyMatch(Reply.ReplicaState::votes);
             return Future.succeededFuture(decide(isCutOff ? List.of(own, SILENT) : List.of(own), asksAll));
         }
         open.put(number, question);

@@ -1,6 +1,7 @@
 package io.lockservice.server.config;
 
 import io.lockservice.log.Configuration;
+import io.lockservice.log.Member.Role;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Settings;
@@ -121,6 +122,7 @@ public record CellConfig(
      * @param zookeeper the port for ZooKeeper clients, 0 for none
      * @param zookeeperPlain a further port for them, without TLS; 0 for none
      * @param priority 0 to 100. The replica with the highest one is the preferred leader
+     * @param observer whether it joins the cell without a vote
      */
     public record Member(
             int id,
@@ -131,11 +133,12 @@ public record CellConfig(
             int dns,
             int zookeeper,
             int zookeeperPlain,
-            int priority) {
-        /** A replica with the lowest priority. */
+            int priority,
+            boolean observer) {
+        /** A voter with the lowest priority. */
         public Member(
                 int id, String host, String listen, int bus, int http, int dns, int zookeeper, int zookeeperPlain) {
-            this(id, host, listen, bus, http, dns, zookeeper, zookeeperPlain, 0);
+            this(id, host, listen, bus, http, dns, zookeeper, zookeeperPlain, 0, false);
         }
 
         /** A replica with at most one port for ZooKeeper clients. */
@@ -336,7 +339,8 @@ public record CellConfig(
                     each.dns(),
                     firstPort + i,
                     0,
-                    each.priority()));
+                    each.priority(),
+                    each.observer()));
         }
         return changed;
     }
@@ -424,7 +428,7 @@ public record CellConfig(
     }
 
     /**
-     * The initial configuration, in which all replicas of the file are voters. Their data incarnations are 0, because
+     * The initial configuration, with the voters and observers of the file. Their data incarnations are 0, because
      * the file does not contain them.
      */
     public Configuration configuration() {
@@ -434,7 +438,12 @@ public record CellConfig(
     private Configuration configuration(int learner) {
         return new Configuration(replicas.stream()
                 .map(each -> new io.lockservice.log.Member(
-                        each.id(), 0, each.id() != learner, each.host(), each.bus(), each.http()))
+                        each.id(),
+                        0,
+                        each.observer() ? Role.OBSERVER : each.id() == learner ? Role.LEARNER : Role.VOTER,
+                        each.host(),
+                        each.bus(),
+                        each.http()))
                 .toList());
     }
 

@@ -65,8 +65,9 @@ final class MemberList {
             own(section, place, "zookeeperPlain", host, plain);
         }
         int priority = section.smallNumber("priority", 0, MAX_PRIORITY, 0);
+        boolean observer = section.flag("observer", false);
         section.end();
-        members.add(new Member(id, host, listen, bus, http, dns, zookeeper, plain, priority));
+        members.add(new Member(id, host, listen, bus, http, dns, zookeeper, plain, priority, observer));
     }
 
     private static int port(Section section, String key) {

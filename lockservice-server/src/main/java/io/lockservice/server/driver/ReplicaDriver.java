@@ -666,6 +666,9 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private List<Effect> stepReplica() {
         List<Effect> effects = replica.step(takeInputs(), clocks.nanos(), clocks.wallMs());
+        if (replica.hasOutgrownHeap()) {
+            throw new ObserverTooSmall();
+        }
         cellTimeAheadMs = replica.state().timeMs() - clocks.wallMs();
         hasEverHadAcls = hasEverHadAcls || replica.hasAcls();
         if (!replica.identity().id().equals(status.cellId())) {

@@ -150,6 +150,8 @@ final class Routes {
                 new Route(GET, "/v1/cell/replicas", new MemberList()::show, QUERY),
                 new Route(POST, "/v1/cell/replicas", CellReplicas::add),
                 new Route(DELETE, "/v1/cell/replicas/{id}", CellReplicas::remove, QUERY, URGENT),
+                new Route(POST, "/v1/cell/replicas/{id}/promote", CellReplicas::promote),
+                new Route(POST, "/v1/cell/replicas/{id}/demote", CellReplicas::demote),
                 new Route(GET, "/v1/quotas", quotas::show, QUERY),
                 new Route(GET, "/health/live", health::live, PUBLIC, PROBE, ANY_TYPE),
                 new Route(GET, "/health/ready", health::ready, PUBLIC, PROBE, ANY_TYPE),

@@ -141,8 +141,6 @@ final class StateMeters {
     }
 
     private static double voters(Reply.CellState cell) {
-        return cell.replicas().stream()
-                .filter(each -> !each.role().equals("learner"))
-                .count();
+        return cell.replicas().stream().filter(Reply.ReplicaState::votes).count();
     }
 }

@@ -97,7 +97,8 @@ public record Recovery(CellConfig config, int self, Path path) {
     static boolean isOneOfSeveral(CellConfig config, int self, Path path) {
         Configuration known = KnownMembers.read(path);
         return known == null
-                ? config.replicas().size() > 1 && !CheckpointStore.hasHeldBack(DataFile.CHECKPOINTS.in(path))
+                ? config.configuration().voters().stream().anyMatch(id -> id != self)
+                        && !CheckpointStore.hasHeldBack(DataFile.CHECKPOINTS.in(path))
                 : known.voters().stream().anyMatch(id -> id != self);
     }
 

@@ -93,7 +93,8 @@ public final class Exposure {
                 replica.dns(),
                 replica.zookeeper(),
                 replica.zookeeperPlain(),
-                replica.priority());
+                replica.priority(),
+                replica.observer());
     }
 
     /** Tokens do not protect the port of the bus. */

@@ -160,10 +160,7 @@ final class FourLetterWords {
         } else if (status.role().equals("leader")) {
             return "leader";
         }
-        return all.stream()
-                        .anyMatch(each -> each.id() == replicaId && each.role().equals("learner"))
-                ? "observer"
-                : "follower";
+        return all.stream().anyMatch(each -> each.id() == replicaId && !each.votes()) ? "observer" : "follower";
     }
 
     private ReplicaView.Size znodes() {

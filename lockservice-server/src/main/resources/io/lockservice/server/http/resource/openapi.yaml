@@ -1697,7 +1697,7 @@ paths:
       operationId: addReplica
       tags: [cell]
       summary: Add a replica
-      description: For operators. The replica votes once it has caught up.
+      description: For operators. The replica votes once it has caught up, unless it is an observer.
       parameters:
         - $ref: '#/components/parameters/Reason'
       requestBody:
@@ -1713,12 +1713,7 @@ paths:
 
   /v1/cell/replicas/{id}:
     parameters:
-      - name: id
-        in: path
-        required: true
-        description: the id of the replica
-        schema: {type: integer, minimum: 1, maximum: 255}
-        example: 4
+      - $ref: '#/components/parameters/ReplicaId'
       - $ref: '#/components/parameters/Timeout'
     delete:
       operationId: removeReplica
@@ -1730,6 +1725,40 @@ paths:
           in: query
           description: removes the replica even if the others might have no majority
           schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '202': {$ref: '#/components/responses/CellChanged'}
+        '404': {$ref: '#/components/responses/Problem', description: '`not-found`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`quorum-at-risk` or `change-in-progress`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/cell/replicas/{id}/promote:
+    parameters:
+      - $ref: '#/components/parameters/ReplicaId'
+      - $ref: '#/components/parameters/Timeout'
+    post:
+      operationId: promoteReplica
+      tags: [cell]
+      summary: Make an observer a voter
+      description: For operators. The observer must keep up with the log.
+      parameters:
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '202': {$ref: '#/components/responses/CellChanged'}
+        '404': {$ref: '#/components/responses/Problem', description: '`not-found`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-unavailable` or `change-in-progress`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/cell/replicas/{id}/demote:
+    parameters:
+      - $ref: '#/components/parameters/ReplicaId'
+      - $ref: '#/components/parameters/Timeout'
+    post:
+      operationId: demoteReplica
+      tags: [cell]
+      summary: Make a voter an observer
+      description: For operators. The rules are those of a removal. A leader hands over.
+      parameters:
         - $ref: '#/components/parameters/Reason'
       responses:
         '202': {$ref: '#/components/responses/CellChanged'}
@@ -2041,6 +2070,13 @@ components:
       schema: {type: integer}
 
   parameters:
+    ReplicaId:
+      name: id
+      in: path
+      required: true
+      description: the id of the replica
+      schema: {type: integer, minimum: 1, maximum: 255}
+      example: 4
     SessionId:
       name: session
       in: path
@@ -2628,6 +2664,7 @@ components:
         host: {type: string, maxLength: 255}
         bus: {type: integer, minimum: 1, maximum: 65535, description: the port for other replicas}
         http: {type: integer, minimum: 1, maximum: 65535, description: the port for clients}
+        observer: {type: boolean, default: false, description: the replica gets no vote. Needs a finished upgrade}
 
     # Replies. Later versions may add fields, and values to each x-extensible-enum.
     OpenedSession:
@@ -3282,6 +3319,7 @@ components:
               id: {type: integer}
               host: {type: string}
               http: {type: integer, description: the port for clients}
+        observer: {type: boolean, default: false, description: the replica gets no vote. Needs a finished upgrade}
     Cell:
       type: object
       required:
@@ -3330,8 +3368,9 @@ components:
         id: {type: integer}
         host: {type: string}
         http: {type: integer, description: the port for clients}
+        observer: {type: boolean, default: false, description: the replica gets no vote. Needs a finished upgrade}
         incarnation: {type: [string, 'null'], description: identifies its data}
-        role: {type: string, x-extensible-enum: [leader, follower, learner]}
+        role: {type: string, x-extensible-enum: [leader, follower, learner, observer]}
         reachable: {type: [boolean, 'null'], description: null if a follower tells of another follower}
         chosenSlot: {type: [integer, 'null'], format: int64}
         appliedSlot: {type: [integer, 'null'], format: int64}

@@ -10,7 +10,7 @@ import io.lockservice.server.http.resource.Replies;
 import io.lockservice.text.HostAddress;
 import java.util.regex.Pattern;
 
-/** The requests that change the cell: they add and remove replicas, move the leadership, and finish an upgrade. */
+/** The requests that change the cell: they add and remove replicas, change their roles, move the leadership, and finish an upgrade. */
 public final class CellReplicas {
 
     private static final Pattern ID = Pattern.compile("[1-9][0-9]{0,2}");
@@ -42,8 +42,10 @@ public final class CellReplicas {
             }
             int bus = required(fields, "bus", MAX_PORT);
             int http = required(fields, "http", MAX_PORT);
+            boolean observer = fields.flag("observer");
             fields.finish();
-            administer(exchange, new Request.AddReplica(id, host, bus, http));
+            Request.AddReplica add = new Request.AddReplica(id, host, bus, http);
+            administer(exchange, observer ? new Request.AddObserver(add) : add);
         });
     }
 
@@ -59,12 +61,23 @@ public final class CellReplicas {
         Query query = exchange.query();
         boolean force = query.flag("force");
         query.finish();
+        administer(exchange, new Request.RemoveReplica(idInPath(exchange), force));
+    }
+
+    public static void promote(Exchange exchange) {
+        exchange.withoutBody(() -> administer(exchange, new Request.SetVote(idInPath(exchange), true)));
+    }
+
+    public static void demote(Exchange exchange) {
+        exchange.withoutBody(() -> administer(exchange, new Request.SetVote(idInPath(exchange), false)));
+    }
+
+    private static int idInPath(Exchange exchange) {
         String id = exchange.parameter();
         if (!ID.matcher(id).matches()) {
             throw new ProblemException(ProblemCode.NOT_FOUND, "name a replica by its id, from 1 to " + MAX_ID);
         }
-        int replica = Integer.parseInt(id);
-        administer(exchange, new Request.RemoveReplica(replica, force));
+        return Integer.parseInt(id);
     }
 
     private static void administer(Exchange exchange, Request.Administer request) {

@@ -1,0 +1,100 @@
+package io.lockservice.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.replica.scripted.ScriptedCell;
+import io.lockservice.replica.scripted.ScriptedReplica;
+import io.lockservice.tolerance.Spares;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A cell of three voters and the observers 4 and 5. */
+final class ObserversTest {
+
+    private final ScriptedCell cell = new ScriptedCell(3);
+
+    @BeforeEach
+    void start() {
+        cell.startAll();
+        for (int id : List.of(4, 5)) {
+            cell.newcomer(id).start();
+            change(new Request.AddObserver(address(id)));
+        }
+        cell.run(4_000);
+    }
+
+    private static Request.AddReplica address(int id) {
+        return new Request.AddReplica(id, "replica-" + id, 1, 1);
+    }
+
+    private void change(Request request) {
+        assertEquals(new Reply.Done(), cell.replica(1).call(request));
+    }
+
+    private ProblemCode refusal(int through, Request request) {
+        return assertInstanceOf(Reply.Failed.class, cell.replica(through).call(request))
+                .problem()
+                .code();
+    }
+
+    private Reply.CellState described() {
+        return (Reply.CellState) cell.leader().call(new Request.GetCell());
+    }
+
+    @Test
+    void anObserverServesAndDoesNotCount() {
+        cell.replica(4).write("a", "one");
+        assertEquals("one", cell.replica(5).read("a"));
+        assertEquals(1, described().faultTolerance());
+        assertEquals(ProblemCode.REPLICA_UNAVAILABLE, refusal(1, new Request.MoveLeader(4)));
+
+        cell.separate(cell.leader().id(), 4, 5);
+        cell.run(3_000);
+        assertEquals(ProblemCode.NO_LEADER, refusal(4, ScriptedReplica.writing("b", new byte[1])));
+    }
+
+    @Test
+    void silentObserversHoldNothingUp() {
+        cell.separate(4, 5);
+        cell.run(4_000);
+        assertEquals(1, described().faultTolerance());
+        assertEquals("", new Spares(described()).riskOfStopping(2));
+        assertEquals(ProblemCode.REPLICA_UNAVAILABLE, refusal(1, new Request.SetVote(4, true)));
+        change(new Request.RemoveReplica(3, false));
+        change(address(6));
+    }
+
+    @Test
+    void aSmallObserverLowersNoLimitAndMustStop() {
+        cell.leader().give(new Input.HeapLimit(3 << 20));
+        cell.replica(4).give(new Input.HeapLimit(1));
+        cell.run(3_000);
+        cell.leader().write("a", "one");
+        assertEquals(3 << 20, cell.leader().running().state().heapLimitBytes());
+        assertTrue(cell.replica(4).running().hasOutgrownHeap());
+        assertFalse(cell.replica(5).running().hasOutgrownHeap());
+        assertEquals(ProblemCode.REPLICA_UNAVAILABLE, refusal(1, new Request.SetVote(4, true)));
+    }
+
+    @Test
+    void theVotesMoveOneAtATimeAndTheLastOneStays() {
+        cell.leader().write("a", "one");
+        change(new Request.SetVote(4, true));
+        change(new Request.SetVote(1, false));
+        change(new Request.SetVote(5, true));
+        for (int id : List.of(2, 3, 4)) {
+            change(new Request.SetVote(id, false));
+        }
+        assertEquals(ProblemCode.QUORUM_AT_RISK, refusal(1, new Request.SetVote(5, false)));
+        cell.run(5_000);
+        assertEquals(List.of(5), cell.leader().running().configuration().voters());
+        assertEquals("one", cell.replica(2).read("a"));
+    }
+}
