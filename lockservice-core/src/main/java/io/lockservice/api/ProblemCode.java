@@ -78,7 +78,7 @@ public enum ProblemCode {
     NOT_HELD(
             409,
             Decided.BY_STATE_MACHINE,
-            "The lock is not held by this session",
+            "The lock has no such holder",
             "A session can release only locks that it holds or waits for. A forced release gets this if no holder has one of its tokens."),
     NODE_EXISTS(
             409, Decided.BY_STATE_MACHINE, "The node exists", "Use another name, or write to the node that is there."),
