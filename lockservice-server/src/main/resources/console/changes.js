@@ -28,7 +28,8 @@ function whyNotDeleted({code, problem}) {
 /** How many locks below a node the dialog compares. */
 const LOCKS = 200;
 
-const isSameHold = (one, other) => one.name === other.name && one.holders[0]?.token === other.holders[0]?.token;
+const isSameHold = (one, other) => one.name === other.name && one.holders[0]?.token === other.holders[0]?.token
+    && !(other.holderCount > one.holderCount);
 
 /** `node` is as it was when the user chose to delete it. It stays if its content, its children or a holder of a lock have changed. */
 export function Deletion({node, done, closed}) {

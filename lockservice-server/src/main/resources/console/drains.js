@@ -35,7 +35,10 @@ export function Drain({service, id, drain, isAbsent, isLastUp, done, closed}) {
             <p>${typeof drain.teamReason === 'string' ? `It stays drained, because its team's drain comes back${drain.teamReason ? `: ${drain.teamReason}` : '.'}`
                 : 'It gets traffic again whenever it is registered and up.'}</p><//>`;
     }
-    return html`<${Confirmation} label=${actionOn(drain)} title=${`Drain ${id}?`}
+    // A second drain would replace the first, and undoing it would end both.
+    const checkNotDrained = () => recheck(get(servicePath(service, id)), ({drain: now}) => now
+        && `Nothing was changed, because ${now.by || 'an operator'} has drained it already.`);
+    return html`<${Confirmation} label=${actionOn(drain)} title=${`Drain ${id}?`} check=${checkNotDrained}
         request=${['PUT', path, isAbsent ? {absent: true} : {}]} done=${() => done(`${id} is drained.`)} closed=${closed}>
         <p>It gets no traffic until you undo this, also if it restarts. This page shows your reason.</p>
         ${isLastUp && html`<p class="note warn">No other instance is up. Callers will find none.</p>`}<//>`;

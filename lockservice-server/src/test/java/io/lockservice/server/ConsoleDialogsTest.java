@@ -128,6 +128,30 @@ class ConsoleDialogsTest {
     }
 
     @Test
+    void aDrainDoesNotReplaceOneThatCameMeanwhile() throws Exception {
+        String instance = "{\"address\":\"10.0.0.8\",\"port\":25}";
+        String session = calls.session("mail", "a");
+        calls.send("PUT", "/v1/services/mail/mail-1", instance, ConsoleCalls.SESSION, session);
+        browser.go("services/mail", "mail-1");
+        browser.button("Drain");
+        browser.await("Drain mail-1?");
+        calls.send("PUT", "/v1/services/mail/mail-1/drain", "{}");
+        confirm("ada has drained it already");
+    }
+
+    @Test
+    void aDeletionSparesAFurtherSharedHolder() throws Exception {
+        String shared = "{\"mode\":\"shared\"}";
+        calls.send("PUT", "/v1/files/ls/local/book", "text");
+        calls.send("PUT", "/v1/locks/ls/local/book", shared, ConsoleCalls.SESSION, calls.session("early", "a"));
+        browser.go("names/ls/test/book", "Edit");
+        browser.button("Delete");
+        browser.await("is in use");
+        calls.send("PUT", "/v1/locks/ls/local/book", shared, ConsoleCalls.SESSION, calls.session("late", "b"));
+        confirm("has a new holder");
+    }
+
+    @Test
     void aLaterVersionAndALaterRuleStay() throws Exception {
         calls.send("PUT", "/v1/files/ls/local/config/key?parents=true", "1");
         browser.go("history/ls/test/config/key", "Erase the history");
