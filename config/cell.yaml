@@ -95,7 +95,9 @@ replicas:
 #                 be true or missing. Default: sub.
 #   jwt.prefix    What comes before that name in the principal, such as 'ci:'. It has up to 32 letters, digits, dots, hyphens and
 #                 underscores, and then a colon. Each issuer needs its own, and one may have ''. The whole principal has at most 128
-#                 characters. Default: none for a single issuer, but required in a list.
+#                 characters. Default: none for a single issuer without `claim`, and otherwise required.
+#   jwt.require   Further claims at the top level of the token, each with its allowed value or a list of them. A token must have all
+#                 these claims. Values must match exactly. If a claim is a list, one of its items must match. Default: none.
 #   jwt.authority  A PEM file with the CAs of the servers from which keys are fetched. Default: the CAs that Java trusts.
 #   jwt.tokenFile  A file with a bearer token for those servers. Each fetch reads both files again. If discovery names another server,
 #                 that one gets the token only if `authority` is set. Default: none.

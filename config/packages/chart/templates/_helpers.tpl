@@ -55,7 +55,7 @@ tokenFile: kubernetes.token
 {{- if .Values.tokens.serviceAccounts }}
   {{- $issuers := ($config.security).jwt | default list }}
   {{- if kindIs "map" $issuers }}
-    {{- $issuers = list (set $issuers "prefix" ($issuers.prefix | default "")) }}
+    {{- $issuers = list (hasKey $issuers "claim" | ternary $issuers (set (deepCopy $issuers) "prefix" ($issuers.prefix | default ""))) }}
   {{- end }}
   {{- $issuers = append $issuers (include "lockservice.clusterIssuer" . | fromYaml) }}
   {{- $_ := set $config "security" (set ($config.security | default dict) "jwt" $issuers) }}

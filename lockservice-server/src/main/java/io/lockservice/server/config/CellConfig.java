@@ -8,6 +8,7 @@ import io.lockservice.settings.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -281,6 +282,7 @@ public record CellConfig(
      * @param leewayMs how much the clocks of the issuer and the replica may differ, in milliseconds
      * @param claim the claim that names the caller
      * @param prefix what comes before that name in the principal. No two issuers have the same
+     * @param required for each of these claims, a token must have one of the values
      * @param source where the keys are fetched, or null if they are in a file
      */
     public record Jwt(
@@ -290,13 +292,14 @@ public record CellConfig(
             long leewayMs,
             String claim,
             String prefix,
+            Map<String, List<String>> required,
             @Nullable KeySource source) {
         /** The default claim. */
         public static final String SUBJECT = "sub";
 
         /** An issuer with its keys in a file, whose subjects are the principals. */
         public Jwt(Path keys, String issuer, String audience, long leewayMs) {
-            this(keys, issuer, audience, leewayMs, SUBJECT, "", null);
+            this(keys, issuer, audience, leewayMs, SUBJECT, "", Map.of(), null);
         }
     }
 

@@ -4,7 +4,9 @@ import io.lockservice.server.config.CellConfig.Jwt;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ final class IssuerList {
     private static final long MAX_REFRESH_MS = 86_400_000;
     private static final String ISSUER = "give the claim iss of the tokens";
     private static final String KEYS = "give the path of a JWKS or PEM file, or an address that begins with https://";
+    private static final String VALUES = "give the value that this claim must have, or a list of allowed values";
     private static final String PREFIXES =
             "give a word of up to 32 characters and a colon, in quotes, such as 'ci:'. With '', the issuer can name any principal, also an operator";
 
@@ -29,7 +32,9 @@ final class IssuerList {
     static List<Jwt> read(Section security, Path directory) {
         if (!security.isList("jwt")) {
             Section only = security.section("jwt");
-            return security.has("jwt") ? List.of(issuer(only, "", directory)) : List.of();
+            // Users often choose the value of another claim themselves, and could choose the name of an operator.
+            String prefix = only.has("claim") ? null : "";
+            return security.has("jwt") ? List.of(issuer(only, prefix, directory)) : List.of();
         }
         List<Jwt> issuers = new ArrayList<>();
         for (Section each : security.sections("jwt", "give at least one issuer, or leave it out")) {
@@ -57,6 +62,7 @@ final class IssuerList {
         if (!PREFIX.matcher(prefix).matches()) {
             throw section.error("prefix", ConfigException.quoted(prefix) + " is not allowed; " + PREFIXES);
         }
+        Map<String, List<String>> required = required(section);
         ConfiguredFile authority = file(section, "authority", directory);
         ConfiguredFile tokenFile = file(section, "tokenFile", directory);
         long refreshMs = section.number("refreshMs", MIN_REFRESH_MS, MAX_REFRESH_MS, REFRESH_MS);
@@ -70,6 +76,7 @@ final class IssuerList {
                     leewayMs,
                     claim,
                     prefix,
+                    required,
                     new KeySource(address, keys == null, authority, tokenFile, refreshMs));
         }
         for (String key : List.of("authority", "tokenFile", "refreshMs")) {
@@ -77,7 +84,23 @@ final class IssuerList {
                 throw section.error(key, "has no effect, because keys names a file; leave out one of the two");
             }
         }
-        return new Jwt(section.path("keys", keys, directory), name, audience, leewayMs, claim, prefix, null);
+        return new Jwt(section.path("keys", keys, directory), name, audience, leewayMs, claim, prefix, required, null);
+    }
+
+    private static Map<String, List<String>> required(Section issuer) {
+        Section claims = issuer.section("require");
+        if (issuer.has("require") && claims.keys().isEmpty()) {
+            throw issuer.error("require", "is empty; give claims and their values, or leave it out");
+        }
+        Map<String, List<String>> required = new HashMap<>();
+        for (String claim : claims.keys()) {
+            List<String> values = claims.texts(claim, VALUES);
+            if (values.isEmpty()) {
+                throw claims.error(claim, "is an empty list; " + VALUES);
+            }
+            required.put(claim, values);
+        }
+        return Map.copyOf(required);
     }
 
     private static URI address(Section section, String keys) {

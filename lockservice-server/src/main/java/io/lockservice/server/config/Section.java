@@ -58,6 +58,11 @@ final class Section {
         return entries.containsKey(key);
     }
 
+    /** The keys that the file contains. */
+    Set<String> keys() {
+        return entries.keySet();
+    }
+
     /** Whether the value of the key is a list. */
     boolean isList(String key) {
         return entries.get(key) instanceof YamlNode.Sequence;

@@ -158,6 +158,28 @@ final class Issuer {
         return !rules.prefix().isEmpty() && principal.startsWith(rules.prefix());
     }
 
+    /** The file or the address of the keys. */
+    String placeOfKeys() {
+        KeySource source = rules.source();
+        return String.valueOf(source == null ? rules.keys() : source.address());
+    }
+
+    /** The required claims for which a token has none of the allowed values. */
+    List<String> unmetClaims(Map<String, Object> payload) {
+        return rules.required().entrySet().stream()
+                .filter(each -> !isAllowed(payload.get(each.getKey()), each.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isAllowed(@Nullable Object value, List<String> allowed) {
+        if (value instanceof List<?> several) {
+            return several.stream().anyMatch(each -> isAllowed(each, allowed));
+        }
+        return value != null && allowed.contains(value.toString());
+    }
+
     /** The principal of a token with these claims. */
     String principal(Map<String, Object> payload) {
         String claim = rules.claim().equals(Jwt.SUBJECT) ? "a subject" : "a claim '" + rules.claim() + "'";

@@ -8,9 +8,11 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import io.lockservice.api.StaticToken;
 import io.lockservice.server.config.CellConfig.Jwt;
 import java.text.ParseException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -119,7 +121,7 @@ final class Jwts {
 
     private Verified verify(JWSObject token, Map<String, Object> payload) {
         JWTClaimsSet claims = claims(payload);
-        List<Issuer> candidates = candidates(claims);
+        Collection<Issuer> candidates = admitting(candidates(claims), payload);
         for (Issuer issuer : candidates) {
             @Nullable String key = issuer.signerOf(token);
             if (key != null) {
@@ -160,6 +162,24 @@ final class Jwts {
                     + anyOf(named.stream().map(each -> each.rules().audience())));
         }
         return meant;
+    }
+
+    /**
+     * The entries whose required claims a token has. Of those with the same keys, only the first counts. A later one may learn of a new key
+     * sooner, and would then give the caller another principal.
+     */
+    private static Collection<Issuer> admitting(List<Issuer> entries, Map<String, Object> payload) {
+        Map<String, Issuer> first = new LinkedHashMap<>();
+        for (Issuer each : entries) {
+            if (each.unmetClaims(payload).isEmpty()) {
+                first.putIfAbsent(each.placeOfKeys(), each);
+            }
+        }
+        if (first.isEmpty()) {
+            throw new IllegalArgumentException("has no value that security.jwt.require allows for the claim "
+                    + anyOf(entries.stream().flatMap(each -> each.unmetClaims(payload).stream())));
+        }
+        return first.values();
     }
 
     private static String anyOf(Stream<String> names) {

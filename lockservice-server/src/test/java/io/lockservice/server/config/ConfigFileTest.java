@@ -48,6 +48,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,17 @@ class ConfigFileTest {
                                 + "security: {jwt: {keys: jwks.json, issuer: 'https://login.example', audience: lockservice}}\n")
                         .security()
                         .jwt());
+    }
+
+    @Test
+    void readsTheRequiredClaimsOfAnIssuer() throws IOException {
+        for (String keys : List.of("jwks.json", "'https://ci.example/keys'")) {
+            CellConfig config = read(MINIMAL + "security: {jwt: {keys: " + keys
+                    + ", issuer: b, audience: c, require: {id: 7, ref: [d, e]}}}");
+            assertEquals(
+                    Map.of("id", List.of("7"), "ref", List.of("d", "e")),
+                    config.security().issuers().get(0).required());
+        }
     }
 
     @Test
@@ -302,6 +314,10 @@ class ConfigFileTest {
                 "dns: {zones: [consul, service.consul]} | would hide the services",
                 "dns: {zones: [example]} | is inside dns.zones",
                 "dns: {zones: [consul], nameServers: [10.0.0.256]} | cannot be a name server",
+                "security: {jwt: {keys: a, issuer: b, audience: c, claim: actor}} | security.jwt.prefix: is missing",
+                "security: {jwt: {keys: a, issuer: b, audience: c, require: }} | require: is empty",
+                "security: {jwt: {keys: a, issuer: b, audience: c, require: {d: []}}} | require.d: is an empty list",
+                "security: {jwt: {keys: a, issuer: b, audience: c, require: {d: {e: f}}}} | a mapping is not text",
                 "security: {jwt: []} | is an empty list",
                 "security: {jwt: [{keys: a, issuer: b, audience: c}]} | security.jwt[0].prefix: is missing",
                 "security: {jwt: [{keys: a, issuer: b, audience: c, prefix: }]} | nothing is not text",

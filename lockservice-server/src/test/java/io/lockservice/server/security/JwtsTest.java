@@ -252,9 +252,51 @@ class JwtsTest {
         assertRefused(jwts, token(EC, header("ES256"), claims()), "has a claim 'email' that is missing");
     }
 
+    @Test
+    void aTokenNeedsAnAllowedValueForEachRequiredClaim() throws Exception {
+        Jwts jwts = new Jwts(List.of(entry(
+                EC,
+                "sub",
+                "ci:",
+                Map.of("owner", List.of("acme", "12345678901", "null"), "protected", List.of("true")))));
+        JsonObject job = claims().put("protected", true);
+        assertRefused(jwts, token(EC, header("ES256"), job), "for the claim 'owner'");
+        for (Object owner : List.of("acme-2", "Acme", "", JsonArray.of(), JsonObject.of("acme", "acme"))) {
+            assertRefused(jwts, token(EC, header("ES256"), job.put("owner", owner)), "for the claim 'owner'");
+        }
+        for (Object owner : List.of("acme", 12_345_678_901L, JsonArray.of("other", "acme"))) {
+            assertEquals(
+                    "ci:alice",
+                    jwts.check(token(EC, header("ES256"), job.put("owner", owner)))
+                            .principal());
+        }
+        assertRefused(jwts, token(RSA, header("RS256"), job), NOT_SIGNED);
+        assertRefused(jwts, token(EC, header("ES256"), job.put("protected", false)), "for the claim 'protected'");
+    }
+
+    @Test
+    void theFirstEntryThatAdmitsATokenNamesItsCallerAlsoWhileKeysChange() throws Exception {
+        Jwts jwts =
+                new Jwts(List.of(entry(EC, "sub", "main:", Map.of("ref", List.of("main"))), entry(EC, "sub", "ci:")));
+        JsonObject main = claims().put("ref", "main");
+        assertEquals("main:alice", jwts.check(token(EC, header("ES256"), main)).principal());
+        assertEquals(
+                "ci:alice", jwts.check(token(EC, header("ES256"), claims())).principal());
+
+        Files.writeString(directory.resolve("EC"), pem(RSA));
+        jwts.issuers().get(1).files().get(0).reload();
+        assertRefused(jwts, token(RSA, header("RS256"), main), NOT_SIGNED);
+        jwts.issuers().get(0).files().get(0).reload();
+        assertEquals("main:alice", jwts.check(token(RSA, header("RS256"), main)).principal());
+    }
+
     private Jwt entry(KeyPair key, String claim, String prefix) throws IOException {
+        return entry(key, claim, prefix, Map.of());
+    }
+
+    private Jwt entry(KeyPair key, String claim, String prefix, Map<String, List<String>> required) throws IOException {
         Path file = Files.writeString(directory.resolve(key.getPublic().getAlgorithm()), pem(key));
-        return new Jwt(file, ISSUER, "lockservice", 0, claim, prefix, null);
+        return new Jwt(file, ISSUER, "lockservice", 0, claim, prefix, required, null);
     }
 
     private static void assertRefused(Jwts jwts, String token, String reason) {
