@@ -94,6 +94,11 @@ public final class CellApi {
                     List.of(),
                     json);
         }
+
+        /** Whether it is an observer, which counts for no majority. */
+        public boolean observes() {
+            return role.equals("observer");
+        }
     }
 
     /** Whether the messages of {@code replica} arrive. */
@@ -188,8 +193,22 @@ public final class CellApi {
     }
 
     public static ApiCall<Accepted> addReplica(int id, String host, int bus, int http) {
+        return addReplica(id, host, bus, http, false);
+    }
+
+    public static ApiCall<Accepted> addReplica(int id, String host, int bus, int http, boolean observer) {
         JsonObject body = JsonObject.of("id", id, "host", host, "bus", bus, "http", http);
-        return ApiCall.of(Operation.post(Paths.CELL_REPLICAS).json(body), Accepted.class);
+        // A cell before version 10 refuses the field.
+        return ApiCall.of(
+                Operation.post(Paths.CELL_REPLICAS).json(observer ? body.put("observer", true) : body), Accepted.class);
+    }
+
+    public static ApiCall<Accepted> promoteReplica(int id) {
+        return ApiCall.of(Operation.post(Paths.CELL_REPLICAS + "/" + id + "/promote"), Accepted.class);
+    }
+
+    public static ApiCall<Accepted> demoteReplica(int id) {
+        return ApiCall.of(Operation.post(Paths.CELL_REPLICAS + "/" + id + "/demote"), Accepted.class);
     }
 
     public static ApiCall<Accepted> removeReplica(int id, boolean force) {

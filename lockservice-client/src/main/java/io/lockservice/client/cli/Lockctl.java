@@ -303,6 +303,8 @@ final class Lockctl {
                 new CommandLine(new MembersCommand())
                         .addSubcommand(new MembersCommand.ListMembers(shell))
                         .addSubcommand(new MembersCommand.Add(shell))
+                        .addSubcommand(new MembersCommand.Promote(shell))
+                        .addSubcommand(new MembersCommand.Demote(shell))
                         .addSubcommand(new MembersCommand.Remove(shell));
             case "may-stop" -> new MayStopCommand(shell);
             case "transfer" -> new TransferCommand(shell);

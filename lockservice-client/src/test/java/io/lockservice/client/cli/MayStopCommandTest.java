@@ -8,6 +8,7 @@ import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,6 +58,57 @@ class MayStopCommandTest {
             Ran.interrupted(cell.urls(), "waiting", cell::startAll, "may-stop", "1", "--wait", "3m", "--timeout", "2")
                     .succeeded();
         }
+    }
+
+    @Test
+    void anObserverCountsOnlyWhileItIsPromoted(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC")) {
+            cell.startAll();
+            cell.awaitAllReady();
+            cell.join(4);
+            change(
+                    cell,
+                    "add 4 --observer --host 127.0.0.1 --bus " + cell.busPort(4) + " --http "
+                            + cell.uri(4, "").getPort());
+            awaitStatus(cell, "", "observer  replica 4, slots behind: 0, last heard .*\n4 +observer +\\S+ +yes +0 ");
+            assertEquals("replica 4 is a voter\n", change(cell, "promote 4"));
+            assertEquals("replica 3 is an observer\n", change(cell, "demote 3"));
+            run(cell, "members promote 9").failed(1, "not-found");
+
+            cell.kill(3);
+            awaitStatus(cell, "", "may fail  1 more.*\n\nobserver 3 does not answer the leader\n");
+            run(cell, "status").succeeded();
+            run(cell, "may-stop 1 --wait 2m").succeeded();
+            run(cell, "upgrade finish").succeeded();
+            Ran.of(cell.urls(), "", "backup", directory.resolve("backup").toString())
+                    .succeeded();
+            run(cell, "members promote 3").failed(1, "replica-unavailable");
+
+            cell.start(3);
+            cell.awaitAnswer(3);
+            cell.kill(4);
+            assertEquals(1, run(cell, "may-stop 1 --timeout 60").status());
+            run(cell, "may-stop 3 --wait 2m").succeeded();
+
+            cell.kill(List.of(1, 2));
+            awaitAdvice(cell, "only observers answer");
+            cell.kill(3);
+            cell.start(1);
+            awaitAdvice(cell, "Start or reconnect replica 2 and replica 4;");
+        }
+    }
+
+    /** The cell refuses while it finishes the last change. */
+    private static String change(CellProcesses cell, String how) {
+        return until("the cell accepts " + how, () -> run(cell, "members " + how), ran -> ran.status() == 0)
+                .out();
+    }
+
+    private static void awaitAdvice(CellProcesses cell, String advice) {
+        until(
+                "the status says " + advice,
+                () -> run(cell, "status --timeout 2"),
+                ran -> ran.err().contains(advice));
     }
 
     @Test

@@ -128,7 +128,7 @@ public final class MayStopCommand extends CellCommand {
                     shell().call(client, CellApi.getCell()).replicas();
             if (members.stream()
                     .map(MayStopCommand::state)
-                    .noneMatch(each -> each.reachable() && each.lastHeardMs() > passedMs)) {
+                    .noneMatch(each -> !each.observes() && each.reachable() && each.lastHeardMs() > passedMs)) {
                 return members;
             }
         }

@@ -12,8 +12,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code lockctl members}: the parent of the commands that list, add and remove replicas. */
-@Command(name = "members", description = "Lists, adds and removes replicas of a running cell.")
+/** {@code lockctl members}: the parent of the commands that list and change the replicas. */
+@Command(name = "members", description = "Lists, adds and removes replicas of a running cell, and changes their roles.")
 public final class MembersCommand {
     /** Creates the command without its subcommands, which {@code Lockctl} adds. */
     public MembersCommand() {}
@@ -39,8 +39,9 @@ public final class MembersCommand {
     /** {@code lockctl members add}: adds a replica. */
     @Command(
             name = "add",
-            description = "Adds a replica. It votes as soon as it has caught up. Start it with --join and an empty data"
-                    + " directory.")
+            description =
+                    "Adds a replica. It votes as soon as it has caught up, unless it is an observer. Start it with"
+                            + " --join and an empty data directory.")
     public static final class Add extends CellCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "the id of the new replica")
         private int id;
@@ -58,6 +59,9 @@ public final class MembersCommand {
         @Option(names = "--http", required = true, paramLabel = "PORT", description = "port of its HTTP API")
         private int http;
 
+        @Option(names = "--observer", description = "it has the whole state and serves clients, but gets no vote")
+        private boolean observer;
+
         @Mixin
         private final ReasonOption reason = new ReasonOption();
 
@@ -67,10 +71,61 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            String done = "replica " + id + " was added and is catching up; `lockctl members list` shows when it votes";
+            String done = "replica " + id + " was added and is catching up; `lockctl members list` shows "
+                    + (observer ? "how far this observer is behind" : "when it votes");
             shell().show(
                             client,
-                            reason.on(CellApi.addReplica(id, host, bus, http)),
+                            reason.on(CellApi.addReplica(id, host, bus, http, observer)),
+                            accepted -> console().line(done));
+            return ExitStatus.DONE;
+        }
+    }
+
+    /** {@code lockctl members promote}: makes an observer a voter. */
+    @Command(name = "promote", description = "Makes an observer a voter. It must answer, and keep up with the log.")
+    public static final class Promote extends CellCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "the id of the observer")
+        private int id;
+
+        @Mixin
+        private final ReasonOption reason = new ReasonOption();
+
+        public Promote(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        protected int run(LockServiceClient client) throws InterruptedException {
+            String done = "replica " + id + " is a voter";
+            shell().show(
+                            client,
+                            reason.on(CellApi.promoteReplica(id)),
+                            accepted -> console().line(done));
+            return ExitStatus.DONE;
+        }
+    }
+
+    /** {@code lockctl members demote}: makes a voter an observer. */
+    @Command(
+            name = "demote",
+            description = "Makes a voter an observer. A majority of the other voters must answer. A leader hands over.")
+    public static final class Demote extends CellCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "the id of the voter")
+        private int id;
+
+        @Mixin
+        private final ReasonOption reason = new ReasonOption();
+
+        public Demote(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        protected int run(LockServiceClient client) throws InterruptedException {
+            String done = "replica " + id + " is an observer";
+            shell().show(
+                            client,
+                            reason.on(CellApi.demoteReplica(id)),
                             accepted -> console().line(done));
             return ExitStatus.DONE;
         }

@@ -13,10 +13,12 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
 import io.lockservice.client.transport.Address;
 import io.vertx.core.Future;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -91,14 +93,15 @@ final class ReplicaViews {
         members.forEach((id, address) -> {
             Raw<CellApi.Cell> view = views.get(id);
             ObjectNode entry = list.addObject().put("id", id).put("url", address.toString());
+            String name = id + (observers().contains(id) ? " (observer)" : "");
             if (view == null) {
                 String why = failures.getOrDefault(address, "not asked");
                 entry.put("failure", why);
-                table.row(id.toString(), address.toString(), "no", "", "", why);
+                table.row(name, address.toString(), "no", "", "", why);
             } else {
                 entry.set("status", view.json());
                 table.row(
-                        id.toString(),
+                        name,
                         address.toString(),
                         "yes",
                         Objects.toString(view.value().leader(), "none"),
@@ -108,8 +111,17 @@ final class ReplicaViews {
         });
         shell.print(Shell.listed("views", list), () -> {
             table.print();
-            Replicas.printHealth(shell.console(), ownEntries());
+            Replicas.printHealth(shell.console(), ownEntries(), observers());
         });
+    }
+
+    /** Asks the newest view, because a replica that is cut off may have missed a change of roles. */
+    private Set<Integer> observers() {
+        return views.values().stream()
+                .map(Raw::value)
+                .max(Comparator.comparingLong(CellApi.Cell::revision))
+                .map(view -> Replicas.observersAmong(view.replicas()))
+                .orElse(Set.of());
     }
 
     /** What each replica says of itself. Its word on the others may be missing, because their links are cut. */
@@ -137,12 +149,18 @@ final class ReplicaViews {
                         + member.getValue();
             }
         }
+        Set<Integer> observers = observers();
+        if (observers.containsAll(views.keySet())) {
+            return "only observers answer, and they reach no leader. The voters may still serve other clients."
+                    + " Start or reconnect them; until then, commands can read with --stale";
+        }
         List<String> silent = members.keySet().stream()
-                .filter(id -> !views.containsKey(id))
+                .filter(id -> !views.containsKey(id) && !observers.contains(id))
                 .map(id -> "replica " + id)
                 .toList();
         return silent.isEmpty()
-                ? "the cell has no leader, although all replicas answer. Check the network between them, and read their logs"
+                ? "the cell has no leader, although all " + (observers.isEmpty() ? "replicas" : "voters")
+                        + " answer. Check the network between them, and read their logs"
                 : "the cell has no leader. Start or reconnect " + String.join(" and ", silent)
                         + "; until then, commands can read with --stale";
     }

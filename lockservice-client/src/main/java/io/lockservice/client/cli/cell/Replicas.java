@@ -29,20 +29,31 @@ final class Replicas {
         table.print();
     }
 
-    /** Prints the problems and priorities of the replicas, and whom each hears. Replicas of earlier versions tell none of that. */
-    static void printHealth(Console console, List<CellApi.Replica> replicas) {
+    static Set<Integer> observersAmong(List<CellApi.Replica> replicas) {
+        return replicas.stream()
+                .filter(CellApi.Replica::observes)
+                .map(CellApi.Replica::id)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Prints the problems and priorities of the replicas, and whom each hears. Replicas of earlier versions tell none of that. The silence of
+     * one of the {@code observers} is no problem of the others.
+     */
+    static void printHealth(Console console, List<CellApi.Replica> replicas, Set<Integer> observers) {
         List<String> problems = new ArrayList<>();
         Set<Integer> senders = new TreeSet<>();
         for (CellApi.Replica each : replicas) {
+            String name = (each.observes() ? "observer " : "replica ") + each.id();
             if (!each.problem().isEmpty()) {
-                problems.add("replica " + each.id() + " " + each.problem());
+                problems.add(name + " " + each.problem());
             }
             String unheard = each.hears().stream()
-                    .filter(link -> !link.heard())
+                    .filter(link -> !link.heard() && !observers.contains(link.replica()))
                     .map(link -> "replica " + link.replica())
                     .collect(Collectors.joining(" or "));
             if (!unheard.isEmpty()) {
-                problems.add("replica " + each.id() + " does not hear " + unheard);
+                problems.add(name + " does not hear " + unheard);
             }
             senders.add(each.id());
             each.hears().forEach(link -> senders.add(link.replica()));

@@ -10,6 +10,7 @@ import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
+import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.transport.Address;
@@ -88,6 +89,7 @@ public final class StatusCommand extends CellCommand {
         }
         line("leader", cell.leader() == null ? "none" : "replica " + cell.leader());
         line("may fail", tolerance.equals("0") ? console().warning("no more") : tolerance + " more");
+        cell.replicas().stream().filter(CellApi.Replica::observes).forEach(each -> line("observer", lag(each)));
         line(
                 "state",
                 "revision " + cell.revision() + ", epoch " + cell.epoch() + ", " + cell.nodes() + " nodes, "
@@ -114,7 +116,14 @@ public final class StatusCommand extends CellCommand {
         }
         console().line("");
         Replicas.print(console(), cell.replicas());
-        Replicas.printHealth(console(), cell.replicas());
+        Replicas.printHealth(console(), cell.replicas(), Replicas.observersAmong(cell.replicas()));
+    }
+
+    private static String lag(CellApi.Replica observer) {
+        return "replica " + observer.id() + ", slots behind: " + Objects.toString(observer.lagSlots(), "unknown")
+                + (observer.lastHeardMs() == null
+                        ? ""
+                        : ", last heard " + Durations.text(observer.lastHeardMs()) + " ago");
     }
 
     private void warn(String title, String problem) {
