@@ -60,17 +60,21 @@ record Files(Calls calls, SessionKeeper sessions) {
         if (!isEphemeral) {
             return client().call(write);
         }
-        // A file that exists would keep its owner, such as this program before its restart.
+        // Programs claim names in this way, so the write must not take over a file that exists.
         ApiCall<String> creation = write.ifAbsent();
         AtomicBoolean isCancelled = new AtomicBoolean();
         Future<Pending<String>> sent = sessions.current()
                 // A client that closes opens no session.
                 .recover(failure -> Future.failedFuture(calls.isClosing() ? Failures.closed() : failure))
                 .map(session -> isCancelled.get() ? Pending.<String>failed(Failures.closed()) : session.call(creation));
-        return new Pending<>(sent.compose(Pending::future), () -> {
+        Pending<String> created = new Pending<>(sent.compose(Pending::future), () -> {
             isCancelled.set(true);
             sent.onSuccess(Pending::cancel);
         });
+        return Failures.advising(
+                created,
+                ProblemCode.GENERATION_MISMATCH,
+                "ephemeral() only creates a file, so delete it first, or update it without that option");
     }
 
     Pending<List<String>> list(String directory) {

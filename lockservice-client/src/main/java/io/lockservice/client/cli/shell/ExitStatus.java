@@ -155,7 +155,7 @@ public final class ExitStatus {
         Map<String, String> origins = new HashMap<>();
         Refusal.of(held).holders().forEach(each -> origins.put(each.session(), at(each)));
         String who = held.holders().stream()
-                .map(holder -> holder.client()
+                .map(holder -> (holder.client().isEmpty() ? "a client without a name" : holder.client())
                         + (holder.note().isEmpty() ? "" : " (" + holder.note() + ")")
                         + (holder.heldMs() < 0 ? "" : " for " + Durations.text(holder.heldMs()))
                         + origins.getOrDefault(holder.session(), ""))

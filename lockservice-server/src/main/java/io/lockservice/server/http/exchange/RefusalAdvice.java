@@ -36,6 +36,7 @@ final class RefusalAdvice {
             ending = switch (problem.code()) {
                 // A handle has its own advice: to open the node again.
                 case NO_SUCH_NODE -> session.handleFor(request) == null ? forMissingNodeOrParent(request) : null;
+                case NODE_EXISTS -> session.isImplicit() ? "; choose another id, or delete that instance first" : null;
                 case SESSION_EXPIRED -> forEndedSession(request, session);
                 default -> problem.equals(Problem.needsStrictAcls()) ? "; run lockctl acl strict first" : null;
             };
