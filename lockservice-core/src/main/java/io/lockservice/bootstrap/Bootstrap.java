@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Bootstrap {
     private static final long HERE_EVERY_NANOS = 1_000_000_000;
 
+    /** How long a new cell waits for its observers. They may have become the voters of a cell, whose leader then reaches this replica. */
+    private static final long AWAIT_OBSERVERS_NANOS = 5_000_000_000L;
+
     private final Configuration listed;
     private final int self;
     private final long incarnation;
@@ -41,6 +44,8 @@ public final class Bootstrap {
     private final Map<Integer, UnjoinedReplica> blank = new TreeMap<>();
 
     private @Nullable Configuration initialMembers;
+    private final Set<Integer> awaitedObservers = new TreeSet<>();
+    private long firstGreetedNanos;
     private boolean deciding;
     private boolean greeted;
     private long greetedNanos;
@@ -68,6 +73,9 @@ public final class Bootstrap {
         this.backup = backup;
         this.own = UnjoinedReplica.of(self, incarnation, backup);
         this.host = host;
+        if (backup == null) {
+            listed.ids().stream().filter(listed::isObserver).forEach(awaitedObservers::add);
+        }
         this.helloNanos = helloMs * 1_000_000;
     }
 
@@ -85,6 +93,10 @@ public final class Bootstrap {
         }
         if (host.isMember() || deciding || (greeted && nowNanos - greetedNanos < helloNanos)) {
             return;
+        }
+        firstGreetedNanos = greeted ? firstGreetedNanos : nowNanos;
+        if (nowNanos - firstGreetedNanos >= AWAIT_OBSERVERS_NANOS) {
+            awaitedObservers.clear();
         }
         greeted = true;
         greetedNanos = nowNanos;
@@ -127,6 +139,9 @@ public final class Bootstrap {
     }
 
     private void answered(long requester, UnjoinedReplica unjoined) {
+        if (requester == incarnation) {
+            awaitedObservers.remove(unjoined.id());
+        }
         if (requester == incarnation && isBlank() && listed.isVoter(self) && listed.isVoter(unjoined.id())) {
             blank.put(unjoined.id(), unjoined);
             if (isBootstrapper() && awaited().isEmpty()) {
@@ -181,8 +196,9 @@ public final class Bootstrap {
 
     /** The replicas on the list that have not yet replied that they know no cell. */
     private List<Integer> awaited() {
-        return listed.voters().stream()
-                .filter(id -> id != self && !blank.containsKey(id))
+        return listed.ids().stream()
+                .filter(id ->
+                        id != self && (listed.isVoter(id) ? !blank.containsKey(id) : awaitedObservers.contains(id)))
                 .toList();
     }
 

@@ -72,9 +72,20 @@ public record Configuration(List<Member> members) {
         return false;
     }
 
-    /** The same replicas as learners whose data directories are unknown. */
+    /** The same replicas without votes, whose data directories are unknown. */
     public Configuration unfounded() {
         return new Configuration(members.stream().map(each -> each.asLearner(0)).toList());
+    }
+
+    /**
+     * What replica {@code self} assumes of these members until it knows its cell. That can get into a checkpoint, which earlier versions
+     * must read, so it has no observer. Nor should one be asked for the log: it may be left from a cell that was restored.
+     */
+    public Configuration assumedBy(int self) {
+        return new Configuration(members.stream()
+                .filter(each -> each.id() == self || !each.isObserver())
+                .map(each -> new Member(each.id(), 0, false, each.host(), each.bus(), each.http()))
+                .toList());
     }
 
     /** Whether the cell has been bootstrapped: it then has at least one voter. */

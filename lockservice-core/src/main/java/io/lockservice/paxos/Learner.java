@@ -415,12 +415,12 @@ public final class Learner {
 
     /**
      * The peers to ask. Includes the one that reported a longer prefix: after an old checkpoint was installed, all
-     * members that this replica knows may be gone. A voter asks no other observer, which may be far away or frozen.
+     * members that this replica knows may be gone. Only observers ask other observers, which may be far away or frozen.
      */
     private List<Integer> sources() {
         return Stream.concat(
                         membership.others().stream()
-                                .filter(id -> !membership.isVoter()
+                                .filter(id -> membership.isObserver()
                                         || !membership.configuration().isObserver(id)),
                         Stream.of(ahead).filter(id -> id != 0))
                 .distinct()

@@ -67,6 +67,10 @@ public final class Membership {
         return configuration.isVoter(self, incarnation);
     }
 
+    boolean isObserver() {
+        return configuration.isObserver(self);
+    }
+
     /** Ids of all other members. */
     List<Integer> others() {
         return configuration.ids().stream().filter(id -> id != self).toList();

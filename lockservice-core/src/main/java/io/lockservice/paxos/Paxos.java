@@ -247,7 +247,10 @@ public final class Paxos {
 
     /** Does what is due at {@code nowNanos}. */
     public void tick(long nowNanos) {
-        learner.tick(nowNanos);
+        // An observer's disk may stay full for days. It would ask the voters for a log that it then drops.
+        if (!membership.isObserver() || !leadership.isDiskBehind()) {
+            learner.tick(nowNanos);
+        }
         leadership.tick(nowNanos);
         noticeRemoval(nowNanos);
     }

@@ -11,7 +11,6 @@ import io.lockservice.log.Member;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Membership;
 import io.lockservice.paxos.Paxos;
-import io.lockservice.replica.peers.FullHeaps;
 import io.lockservice.request.Footprint;
 import io.lockservice.wire.Feature;
 import java.util.HashSet;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ final class Administration {
     private final int self;
     private final Configuration listed;
     private final VersionDuties levels;
-    private final FullHeaps heaps;
+    private final IntPredicate hasRoom;
     private final Membership membership;
     private final Leadership leadership;
     private final BiConsumer<RequestId, Reply> answer;
@@ -53,12 +53,12 @@ final class Administration {
             ReplicaSettings settings,
             Paxos paxos,
             VersionDuties levels,
-            FullHeaps heaps,
+            IntPredicate hasRoom,
             BiConsumer<RequestId, Reply> answer) {
         this.self = settings.replicaId();
         this.listed = settings.configuration();
         this.levels = levels;
-        this.heaps = heaps;
+        this.hasRoom = hasRoom;
         this.membership = paxos.membership();
         this.leadership = paxos.leadership();
         this.answer = answer;
@@ -194,10 +194,11 @@ final class Administration {
             return unknown(id);
         } else if (leadership.isReconfiguring() || hasLearner(now)) {
             return inProgress();
-        } else if (heaps.isTooSmall(id)) {
+        } else if (!hasRoom.test(id)) {
             return new Problem(
                     ProblemCode.REPLICA_UNAVAILABLE,
-                    "observer " + id + " has too little heap for the state; restart it with a larger -Xmx");
+                    "observer " + id
+                            + " has too little heap or disk space for a voter; give it as much as the voters have");
         }
         return leadership.learnersCaughtUp().contains(id)
                         && leadership.view(id, nowNanos).keepsUp()

@@ -159,7 +159,7 @@ public final class Replica {
                 nowNanos);
         SplittableRandom forCheckpoints = random.split();
         paxos = new Paxos(
-                settings.configuration().unfounded(),
+                settings.configuration().assumedBy(self),
                 new Paxos.Self(self, settings.dataIncarnation()),
                 settings.values(),
                 new ConsensusHost(),
@@ -173,7 +173,12 @@ public final class Replica {
         levels = new VersionDuties(settings, state, paxos, versions, this::administered);
         identity = new CellIdentity(settings, recovered.backup() != null, paxos, state::level);
         deadlineChecks = new DeadlineCheckSchedule(settings.values().get(CLOCK_TICK_MS), nowNanos);
-        administration = new Administration(settings, paxos, levels, heaps, this::administered);
+        administration = new Administration(
+                settings,
+                paxos,
+                levels,
+                id -> !heaps.isTooSmall(id) && diskSpace.room(id) == DiskSpace.ENOUGH,
+                this::administered);
         bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
         newTerm = () ->
                 new LeaderTerm(self, state, host, settings.values(), settings.chunkSize(), settings.noteEveryMs());

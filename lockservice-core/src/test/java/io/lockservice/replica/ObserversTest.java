@@ -5,11 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
+import io.lockservice.sim.cluster.Cluster;
+import io.lockservice.sim.cluster.Conditions;
+import io.lockservice.sim.cluster.Host;
+import io.lockservice.sim.cluster.Observer;
+import io.lockservice.sim.cluster.ProductionReplica;
+import io.lockservice.sim.cluster.Trace;
 import io.lockservice.tolerance.Spares;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +89,37 @@ final class ObserversTest {
         assertTrue(cell.replica(4).running().hasOutgrownHeap());
         assertFalse(cell.replica(5).running().hasOutgrownHeap());
         assertEquals(ProblemCode.REPLICA_UNAVAILABLE, refusal(1, new Request.SetVote(4, true)));
+    }
+
+    @Test
+    void anObserverWithoutDiskSpaceGetsNoVote() {
+        cell.replica(4).give(new Input.DiskRoomChanged(DiskSpace.LOW));
+        cell.run(1_000);
+        assertEquals(ProblemCode.REPLICA_UNAVAILABLE, refusal(1, new Request.SetVote(4, true)));
+    }
+
+    @Test
+    void formerVotersWithEmptyDisksAndOldFilesFoundNoSecondCell() {
+        Cluster sites =
+                new Cluster(Conditions.calm(3).withSpares(1), 1, ProductionReplica::new, new Observer() {}, Trace.OFF);
+        sites.hosts().forEach(host -> host.listObserver(4));
+        sites.hosts().forEach(Host::start);
+        sites.run(4_000);
+        for (int id = 4; id > 0; id--) {
+            assertEquals(
+                    new Reply.Done(),
+                    sites.ask(4, ClientCall.of(new Request.SetVote(id, id == 4)))
+                            .reply());
+        }
+        sites.partition(4);
+        for (Host former : sites.hosts().subList(0, 3)) {
+            former.wipe();
+            former.start();
+        }
+        sites.run(2_000);
+        sites.heal();
+        sites.run(15_000);
+        assertEquals(List.of(4), sites.up(1).configuration().voters());
     }
 
     @Test

@@ -444,8 +444,8 @@ final class Mutants {
             new Mutant(
                     "a founder that lost its data founds a second cell",
                     "bootstrap/Bootstrap",
-                    ".filter(id -> id != self && !blank.containsKey(id))",
-                    ".filter(id -> id < 0)"),
+                    "? !blank.containsKey(id)",
+                    "? false"),
             // Replicas that are not alike
             new Mutant(
                     "each replica checks writes against its own size limit",
