@@ -64,7 +64,9 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	if k.allowed.Err() != nil {
 		return nil, ErrClosed
 	}
-	k.order = c.members.from(c.current.Load())
+	if k.order = c.members.from(c.current.Load()); r.at != nil {
+		k.order = []*replica{r.at}
+	}
 	k.isWrite = template.Method != "GET" && template.Method != "HEAD" && !r.isKeepAlive
 	k.mayBeDone = k.isWrite && template.Header.Get("Idempotency-Key") != ""
 	if k.isWrite && !k.mayBeDone {

@@ -29,6 +29,8 @@ type Request struct {
 	// A poll has one attempt, and ends when that is late. Its caller then asks without a wait.
 	isPoll      bool
 	isKeepAlive bool
+	// at is the replica that a poll asks in place of the current one.
+	at *replica
 	// isUrgent says that the last keep-alive was late.
 	isUrgent bool
 	// A release goes on when Close has ended all other calls.

@@ -36,8 +36,9 @@ type members struct {
 }
 
 type memberList struct {
-	Tag      string
-	Replicas []struct {
+	Tag       string
+	Observers int
+	Replicas  []struct {
 		Host string
 		HTTP int
 	}
@@ -81,6 +82,9 @@ func (m *members) follow() {
 		switch r = first; {
 		case err == nil:
 			m.update(list)
+			if list.Observers > 0 {
+				m.goBack()
+			}
 			r.Path += fmt.Sprintf("?known=%s&waitMs=%d", escape(list.Tag), membersPoll.Milliseconds())
 			r.Wait, r.isPoll, pause = membersPoll, true, 100*time.Millisecond
 		case m.cell.isTemporary(err):
@@ -89,6 +93,30 @@ func (m *members) follow() {
 			pause = membersRefused
 		}
 	}
+}
+
+// goBack returns to the first given address that serves, because a cell with observers has far replicas.
+func (m *members) goBack() {
+	for _, each := range m.preferredTo(m.cell.current.Load()) {
+		r := Request{Method: "GET", Path: "/v1/cell/replicas", isPoll: true, at: each}
+		if _, err := m.cell.do(m.following, r); err == nil {
+			m.cell.current.Store(each)
+			return
+		}
+	}
+}
+
+// preferredTo returns the given addresses before the current one. One voter is as good as another.
+func (m *members) preferredTo(current *replica) []*replica {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	given := m.usable[:len(m.cell.options.Cell)]
+	for i, each := range given {
+		if each == current || m.listed[each.address] && m.listed[current.address] {
+			return given[:i]
+		}
+	}
+	return given
 }
 
 // update gives each address the scheme of the given ones.

@@ -75,7 +75,7 @@ class Call {
         this.#holdMs = waitMs + Math.min(request.body.length / BYTES_A_MS, timeoutMs / 2);
         const pollMs = isKeepAlive ? this.#patienceMs : this.#againMs;
         this.#deadlineMs = Math.min(waitMs + (isPoll ? pollMs : timeoutMs), REPEATABLE_MS);
-        this.#order = cell.inOrder();
+        this.#order = options.at ? [options.at] : cell.inOrder();
     }
 
     leftMs() {

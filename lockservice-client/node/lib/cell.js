@@ -13,6 +13,7 @@ const { Turns } = require('./turns.js');
  * @typedef {object} Timing
  * @property {number} [timeoutMs]
  * @property {boolean} [isPoll] It has one attempt, and ends when that is late. Its caller then asks without a wait.
+ * @property {Replica} [at] The replica that a poll asks in place of the current one.
  * @property {boolean} [isKeepAlive]
  * @property {boolean} [isUrgent] The last keep-alive was late.
  * @property {boolean} [isBackground] It does not keep the program running.
@@ -54,7 +55,7 @@ class Cell {
     /** Keep-alives never wait behind calls. */
     keepAlives = new Turns();
     /** Where a call begins. */
-    #current;
+    current;
     /** How long the last answer took. */
     roundTripMs = 0;
     sinceWriteMs = stopwatch();
@@ -68,7 +69,7 @@ class Cell {
         this.settings = settings;
         this.own = new OwnCell(settings);
         this.members = new Members(settings, this.own);
-        this.#current = this.members.usable[0];
+        this.current = this.members.usable[0];
     }
 
     /** Whether a program that can wait should try again, after this error or one of its causes. @param {unknown} error */
@@ -104,7 +105,7 @@ class Cell {
     }
 
     inOrder() {
-        return this.members.from(this.#current);
+        return this.members.from(this.current);
     }
 
     /**
@@ -114,14 +115,14 @@ class Cell {
     served(by, callMs, roundTripMs) {
         if (!this.wasAccepted && this.settings.discoverReplicas) discover(this, this.#owner);
         this.wasAccepted = true;
-        if (this.#current.silenceMs() >= callMs) this.#current = by;
+        if (this.current.silenceMs() >= callMs) this.current = by;
         if (roundTripMs >= 0) this.roundTripMs = roundTripMs;
     }
 
     /** @param {Replica} at */
     failed(at) {
         this.own.missed(at.address);
-        if (this.#current === at) this.#current = this.inOrder().find((each) => each !== at) ?? at;
+        if (this.current === at) this.current = this.inOrder().find((each) => each !== at) ?? at;
     }
 
     /** Bad input must fail here, where no retry hides it. @param {string} path @param {Options} options */

@@ -24,12 +24,21 @@ async function discover(cell, owner) {
         try {
             const { json } = await cell.request('GET', `/v1/cell/replicas${query}`, { ...timing, isBackground: true });
             cell.members.update(json.replicas);
+            if (json.observers) await goBack(cell);
             query = `?known=${encodeURIComponent(json.tag)}&waitMs=${POLL_MS}`;
             pauseMs = 100;
         } catch (error) {
             query = '';
             pauseMs = spreadMs() + (cell.isTemporary(error) ? PAUSE_MS : REFUSED_MS);
         }
+    }
+}
+
+/** Returns to the first given address that serves, because a cell with observers has far replicas. @param {import('./cell.js').Cell} cell */
+async function goBack(cell) {
+    for (const at of cell.members.preferredTo(cell.current)) {
+        const reply = cell.request('GET', '/v1/cell/replicas', { at, isPoll: true, isBackground: true });
+        if (await reply.catch(() => false)) return void (cell.current = at);
     }
 }
 

@@ -29,6 +29,14 @@ class Members {
         return [...this.usable.slice(start), ...this.usable.slice(0, start)].sort((a, b) => rank(a) - rank(b));
     }
 
+    /** The given addresses before the current one. One voter is as good as another. @param {Replica} current */
+    *preferredTo(current) {
+        for (const each of this.usable.slice(0, this.#settings.addresses.length)) {
+            if (each === current || [each, current].every(({ address }) => this.#listed.has(address.origin))) return;
+            yield each;
+        }
+    }
+
     /** Takes the cell's list. Each address gets the scheme of the given ones. @param {{host: string, http: number}[]} replicas */
     update(replicas) {
         const given = this.#settings.addresses;

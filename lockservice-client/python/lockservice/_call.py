@@ -48,6 +48,8 @@ class Timing:
     is_urgent: bool = False
     # A release goes on when a close has ended all other calls.
     is_release: bool = False
+    # The replica that a poll asks in place of the current one.
+    at: Connections | None = None
 
 
 class Call:
@@ -87,7 +89,7 @@ class Call:
         self._deadline = min(timing.timeout + timing.wait, _REPEATABLE_SECONDS)
         if timing.is_poll:
             self._deadline = timing.wait + (self._patience if timing.is_keep_alive else self._again)
-        self._order = replicas.in_order()
+        self._order = [timing.at] if timing.at else replicas.in_order()
         self._not_before = dict.fromkeys(self._order, 0.0)
         self._open: dict[Attempt, Connections] = {}
         self._outcomes: SimpleQueue[tuple[Attempt, Response | Exception]] = SimpleQueue()

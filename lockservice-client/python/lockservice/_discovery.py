@@ -42,6 +42,16 @@ class Discovery:
     def _is_over(self) -> bool:
         return self._cell.refuses_calls or self._owner() is None
 
+    def _go_back(self) -> None:
+        """Returns to the first given address that serves, because a cell with observers has far replicas."""
+        cell = self._cell
+        for each in cell.replicas.members.preferred_to(cell.replicas.current):
+            with suppress(Error):
+                timing = Timing(cell.timeout, is_poll=True, at=each)
+                cell.request("GET", "/v1/cell/replicas", None, None, timing, self._is_over)
+                cell.replicas.current = each
+                return
+
     def _follow(self) -> None:
         cell, query, seconds = self._cell, "", float(_PAUSE_SECONDS)
         while not pause(seconds, self._is_over):
@@ -49,6 +59,8 @@ class Discovery:
             try:
                 page = cell.request("GET", f"/v1/cell/replicas{query}", None, None, timing, self._is_over).json()
                 cell.replicas.members.update(page["replicas"])
+                if page.get("observers"):
+                    self._go_back()
                 query, seconds = f"?known={quote(page['tag'])}&waitMs={_POLL_SECONDS * 1000}", 0.1
             except (Error, ValueError, KeyError) as error:
                 query, seconds = "", spread() + (_PAUSE_SECONDS if cell.is_temporary(error) else _REFUSED_SECONDS)

@@ -31,6 +31,13 @@ class Members:
     def usable(self) -> list[Connections]:
         return [*self._given, *self._learnt.copy().values()]
 
+    def preferred_to(self, current: Connections) -> Iterator[Connections]:
+        """The given addresses before the current one. One voter is as good as another."""
+        for each in self._given:
+            if each is current or (each.address in self.listed and current.address in self.listed):
+                return
+            yield each
+
     def update(self, replicas: list[Any]) -> None:
         """Takes the cell's list. Each address gets the scheme of the given ones."""
         tls = self._given[0].address.tls

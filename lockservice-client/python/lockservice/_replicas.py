@@ -38,7 +38,7 @@ class Replicas:
         self.own = OwnCell(addresses, cell_id)
         self.members = Members(addresses, identity, self.own)
         # Where a call begins, and how many seconds the last answer took.
-        self._current = self.members.usable()[0]
+        self.current = self.members.usable()[0]
         self.round_trip = 0.0
         self.last_write = Stopwatch()
         self.was_accepted = False
@@ -71,7 +71,7 @@ class Replicas:
 
     def in_order(self) -> list[Connections]:
         """The order in which a call asks. Addresses that the cell does not list may be gone, so they come last."""
-        usable, current = self.members.usable(), self._current
+        usable, current = self.members.usable(), self.current
         first = usable.index(current) if current in usable else 0
         turned = usable[first:] + usable[:first]
         return sorted(turned, key=lambda each: each is not current and each.address not in self.members.listed)
@@ -79,13 +79,13 @@ class Replicas:
     def served(self, replica: Connections, call_seconds: float) -> None:
         """The client stays with a replica that answers other calls, because a move costs connections."""
         self.was_accepted = True
-        if self._current.silence.elapsed() >= call_seconds:
-            self._current = replica
+        if self.current.silence.elapsed() >= call_seconds:
+            self.current = replica
 
     def failed(self, replica: Connections) -> None:
         self.own.missed(replica.address)
-        if self._current is replica:
-            self._current = next((each for each in self.in_order() if each is not replica), replica)
+        if self.current is replica:
+            self.current = next((each for each in self.in_order() if each is not replica), replica)
 
 
 def _is_of_a_replica(response: Response) -> bool:

@@ -1,6 +1,8 @@
 package io.lockservice.client;
 
 import static io.lockservice.client.ClientFixture.A;
+import static io.lockservice.client.ClientFixture.B;
+import static io.lockservice.client.ClientFixture.C;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,11 +15,14 @@ import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A client that was given one address, and has no session. The cell reports its member at another address. */
+/** Which addresses a client uses, when the cell reports others than it was given. */
 class MembersTest {
     private static final String MEMBER = "http://10.0.0.1:9";
     private static final Operation READ = Operation.get("/v1/nodes/ls/local");
@@ -99,15 +104,83 @@ class MembersTest {
     void reachesAMemberWhereItsAddressIsTranslatedTo() {
         network.replica(MEMBER, ReplicaMode.SILENT);
         LockServiceClient client =
-                clientAfterAMinute(ClientOptions.of(A).addressTranslator(inside -> Address.parse(ClientFixture.C)));
+                clientAfterAMinute(ClientOptions.of(A).addressTranslator(inside -> Address.parse(C)));
         network.replica(A, ReplicaMode.REFUSING);
         assertReads(client, true);
-        assertEquals(List.of(A, ClientFixture.C), asked("/"));
+        assertEquals(List.of(A, C), asked("/"));
     }
 
     @Test
     void usesOnlyItsOwnAddressesIfToldSo() {
         LockServiceClient client = clientAfterAMinute(ClientOptions.of(A).followLeader(false));
+        network.replica(A, ReplicaMode.REFUSING);
+        assertReads(client, false);
+        assertEquals(List.of(A), asked("/"));
+    }
+
+    /** The cell has observers at B and C. Their addresses are in its status, but not in its list. */
+    private void addObservers() {
+        network.leader(A);
+        Address listed = Address.parse(B);
+        network.editRepliesTo("/cell", (call, reply) -> {
+            if (reply.containsKey("tag")) {
+                reply.put("observers", 2)
+                        .put("observer", !call.address().toString().equals(A));
+            } else {
+                reply.getJsonArray("replicas")
+                        .add(JsonObject.of("id", 2, "host", listed.host(), "http", listed.port(), "role", "observer"));
+            }
+        });
+    }
+
+    private void assertSettlesAt(String url, LockServiceClient client) {
+        assertReads(client, true);
+        fixture.time.advanceMs(45_000);
+        network.calls().clear();
+        assertReads(client, true);
+        assertEquals(List.of(url), asked(READ.path()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REFUSING", "SILENT", "LEADERLESS"})
+    void usesTheFirstOfItsObserversThatServes(ReplicaMode fault) {
+        addObservers();
+        network.replica(B, fault);
+        LockServiceClient client = fixture.client(fixture.time.machine(), ClientOptions.of(B, C));
+        assertSettlesAt(C, client);
+        fixture.session(client);
+        network.leader(A);
+        assertSettlesAt(C, client);
+        assertEquals(List.of(C), asked("/v1/sessions"));
+
+        network.replica(C, fault);
+        assertSettlesAt(A, client);
+        network.replica(C, ReplicaMode.UP);
+        assertSettlesAt(C, client);
+        network.replica(B, ReplicaMode.UP);
+        assertSettlesAt(B, client);
+    }
+
+    @Test
+    void leavesAnObserverThatIsOnlyItsSecondAddress() {
+        addObservers();
+        LockServiceClient client = fixture.client(fixture.time.machine(), ClientOptions.of(A, B));
+        network.replica(A, ReplicaMode.REFUSING);
+        assertSettlesAt(B, client);
+        network.replica(A, ReplicaMode.UP);
+        assertSettlesAt(A, client);
+    }
+
+    @Test
+    void learnsNoObserverFromTheStatusAfterAChangeOfLeader() {
+        addObservers();
+        LockServiceClient client = fixture.client(fixture.time.machine(), ClientOptions.of(A));
+        fixture.now(client.execute(READ));
+        fixture.time.advanceMs(2_000);
+        network.lane(Lane.MEMBERS, ReplicaMode.SILENT);
+        network.leader(A);
+        assertReads(client, true);
+        assertEquals(List.of(A), asked("/v1/cell"));
         network.replica(A, ReplicaMode.REFUSING);
         assertReads(client, false);
         assertEquals(List.of(A), asked("/"));

@@ -104,8 +104,17 @@ public final class CellApi {
     /** Whether the messages of {@code replica} arrive. */
     public record Link(int replica, boolean heard, @Nullable Integer roundTripMs) {}
 
-    /** {@code tag} changes with the members. */
-    public record Members(String tag, @Nullable Integer leader, List<Member> replicas) {}
+    /**
+     * {@code tag} changes with the members. {@code replicas} lacks the observers, and {@code observers} is their number. {@code observer}
+     * says whether the replica that was asked is one.
+     */
+    public record Members(
+            String tag, @Nullable Integer leader, List<Member> replicas, int observers, boolean observer) {
+        /** Stays because it was released. */
+        public Members(String tag, @Nullable Integer leader, List<Member> replicas) {
+            this(tag, leader, replicas, 0, false);
+        }
+    }
 
     public record Member(int id, String host, int http) {}
 

@@ -133,12 +133,18 @@ final class Endpoints {
         leader = endpoints.contains(leader) ? leader : null;
     }
 
-    /** Sets the leader that the cell reported. If its address is not known, no replica is preferred. */
-    void leader(Address address) {
+    /** Calls begin at this replica from now on, unless they go to the leader. */
+    void moveTo(Address address) {
+        succeeded(address);
+        current = Objects.requireNonNullElse(find(address), current);
+    }
+
+    /** Sets the leader that the cell reported. If its address is null or not known, no replica is preferred. */
+    void leader(@Nullable Address address) {
         leader = find(address);
     }
 
-    private @Nullable Endpoint find(Address address) {
+    private @Nullable Endpoint find(@Nullable Address address) {
         for (Endpoint each : endpoints) {
             if (each.address.equals(address)) {
                 return each;

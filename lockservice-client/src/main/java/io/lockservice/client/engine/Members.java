@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An address that the cell reports may be unreachable from here, or belong to another cell, as {@code 127.0.0.1} does. So no call goes
  * there until this cell has answered a probe there. The leader is probed at once, and the others only when a replica has failed or is late.
+ *
+ * <p>A cell with observers has far replicas, and only the order of the configured addresses tells which are near. So after each list the
+ * client returns to the first of them that serves. At an observer it does not follow the leader. It never learns an observer's address.
  */
 final class Members {
     /** A program that ends sooner sends no request for the members. */
@@ -58,6 +62,7 @@ final class Members {
     private Loop.@Nullable Timer nextLook;
     private boolean isOff;
     private boolean isTls;
+    private boolean isAtObserver;
 
     /** Null until the client opens a session or sees a change of leader. Until then it stays at the replica that it was given. */
     private @Nullable Address leader;
@@ -93,7 +98,7 @@ final class Members {
         if (address != null && !address.equals(leader)) {
             leader = address;
             if (endpoints.knows(address)) {
-                endpoints.leader(address);
+                followLeader();
             } else {
                 askWhoLeads();
             }
@@ -106,7 +111,7 @@ final class Members {
     }
 
     void askWhoLeads() {
-        if (!isOff) {
+        if (!isOff && !isAtObserver) {
             failover.start(CellApi.getCell().operation())
                     .future()
                     .onSuccess(answered -> learn(answered.response(), true));
@@ -135,7 +140,10 @@ final class Members {
                     if (response != null && verdict == Verdict.DONE) {
                         String before = tag;
                         endpoints.succeeded(address);
-                        tag = learn(response, leader != null);
+                        CellApi.Members reply = read(response);
+                        tag = reply.tag();
+                        learn(response, leader != null);
+                        returnTo(settings.addresses().iterator(), address, reply);
                         boolean isInVain = tag.equals(before) && loop.elapsedNanos() - sentNanos < WAITED_NANOS;
                         looksInVain = isInVain ? looksInVain + 1 : 0;
                         lookAfter(pauses.delayMs(looksInVain));
@@ -159,13 +167,54 @@ final class Members {
         }
     }
 
-    /** Reads the list of the replicas, or the status of the cell, which has the same fields but the tag. Returns the tag. */
-    private String learn(Response response, boolean followsLeader) {
-        CellApi.Members reply = Records.read(response.json(), CellApi.Members.class);
+    /** Moves to the first address of {@code rest} that serves. {@code reply} has just come from {@code here}. */
+    private void returnTo(Iterator<Address> rest, Address here, CellApi.Members reply) {
+        Address first = reply.observers() > 0 && rest.hasNext() ? rest.next() : null;
+        // One voter is as good as another, and a move costs connections.
+        if (first == null || (members.contains(first) && members.contains(here))) {
+            settle(false);
+        } else if (first.equals(here)) {
+            endpoints.moveTo(first);
+            settle(reply.observer());
+        } else if (!isOff) {
+            ApiCall<?> call = CellApi.listReplicas("", 0);
+            send(first, call).onComplete((response, failure) -> {
+                if (response != null && verdict(response, call) == Verdict.DONE) {
+                    endpoints.moveTo(first);
+                    settle(read(response).observer());
+                } else {
+                    returnTo(rest, here, reply);
+                }
+            });
+        }
+    }
+
+    private void settle(boolean atObserver) {
+        if (isAtObserver != atObserver) {
+            isAtObserver = atObserver;
+            followLeader();
+        }
+    }
+
+    private void followLeader() {
+        Address preferred = isAtObserver ? null : leader;
+        endpoints.leader(preferred);
+        if (preferred != null) {
+            probe(preferred);
+        }
+    }
+
+    private static CellApi.Members read(Response response) {
+        return Records.read(response.json(), CellApi.Members.class);
+    }
+
+    /** Reads the status of the cell, or the list of the replicas, which has some of its fields. Only the status names observers. */
+    private void learn(Response response, boolean followsLeader) {
+        CellApi.Cell reply = Records.read(response.json(), CellApi.Cell.class);
         Map<Integer, Address> byId = new HashMap<>();
         Set<Address> all = new LinkedHashSet<>();
-        for (CellApi.Member each : reply.replicas()) {
-            Address address = each.http() > 0 ? translated(reported(each)) : null;
+        for (CellApi.Replica each : reply.replicas()) {
+            Address address = each.http() > 0 && !each.observes() ? translated(reported(each)) : null;
             if (address != null) {
                 byId.put(each.id(), address);
                 all.add(address);
@@ -178,10 +227,8 @@ final class Members {
         Address leading = byId.get(reply.leader());
         if (followsLeader && leading != null) {
             leader = leading;
-            endpoints.leader(leading);
-            probe(leading);
+            followLeader();
         }
-        return reply.tag();
     }
 
     private void learnData(Set<String> now) {
@@ -200,7 +247,7 @@ final class Members {
     }
 
     /** All replicas have TLS or none, but their list does not tell. */
-    private Address reported(CellApi.Member member) {
+    private Address reported(CellApi.Replica member) {
         List<Address> configured = settings.addresses();
         Address secure = new Address(member.host(), member.http(), true);
         Address plain = new Address(member.host(), member.http(), false);
@@ -233,7 +280,7 @@ final class Members {
             if (members.contains(address)) {
                 endpoints.add(address);
                 if (address.equals(leader)) {
-                    endpoints.leader(address);
+                    followLeader();
                 }
             }
         });

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,8 @@ public final class ScriptedNetwork implements Transport {
     private final List<Call> calls = new ArrayList<>();
     private final Map<Address, ReplicaMode> replicas = new HashMap<>();
     private final Map<Lane, ReplicaMode> lanes = new EnumMap<>(Lane.class);
-    private final Map<String, Consumer<JsonObject>> requestEdits = new HashMap<>();
-    private final Map<String, Consumer<JsonObject>> replyEdits = new HashMap<>();
+    private final Map<String, BiConsumer<Call, JsonObject>> requestEdits = new HashMap<>();
+    private final Map<String, BiConsumer<Call, JsonObject>> replyEdits = new HashMap<>();
     private final Map<String, JsonObject> forgedEvents = new HashMap<>();
     private ReplicaMode others = ReplicaMode.UP;
     private Function<Call, @Nullable Response> proxy = call -> null;
@@ -119,11 +120,16 @@ public final class ScriptedNetwork implements Transport {
 
     /** Changes the JSON of each request whose path contains {@code part}, before the cell reads it. */
     public void editRequests(String part, Consumer<JsonObject> edit) {
-        requestEdits.put(part, edit);
+        requestEdits.put(part, (call, json) -> edit.accept(json));
     }
 
     /** Changes the JSON of each successful reply to a request whose path contains {@code part}. */
     public void editReplies(String part, Consumer<JsonObject> edit) {
+        editRepliesTo(part, (call, json) -> edit.accept(json));
+    }
+
+    /** The same for a change that depends on the request. */
+    public void editRepliesTo(String part, BiConsumer<Call, JsonObject> edit) {
         replyEdits.put(part, edit);
     }
 
@@ -251,12 +257,12 @@ public final class ScriptedNetwork implements Transport {
                 : response.body();
     }
 
-    private static Buffer edited(Call call, Buffer body, Map<String, Consumer<JsonObject>> edits) {
+    private static Buffer edited(Call call, Buffer body, Map<String, BiConsumer<Call, JsonObject>> edits) {
         Buffer result = body;
-        for (Map.Entry<String, Consumer<JsonObject>> edit : edits.entrySet()) {
+        for (Map.Entry<String, BiConsumer<Call, JsonObject>> edit : edits.entrySet()) {
             if (call.path().contains(edit.getKey())) {
                 JsonObject json = new JsonObject(result);
-                edit.getValue().accept(json);
+                edit.getValue().accept(call, json);
                 result = json.toBuffer();
             }
         }

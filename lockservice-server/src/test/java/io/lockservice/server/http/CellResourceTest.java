@@ -242,6 +242,26 @@ final class CellResourceTest extends ResourceTest {
     }
 
     @Test
+    void theListOnlyCountsAnObserverUntilItsPromotion() {
+        JsonObject before = listOfReplicaThatIs("observer");
+        assertEquals(0, before.getJsonArray("replicas").size());
+        assertEquals("1 true", before.getInteger("observers") + " " + before.getBoolean("observer"));
+
+        JsonObject after = listOfReplicaThatIs("follower");
+        assertEquals(1, after.getJsonArray("replicas").size());
+        assertEquals("0 false", after.getInteger("observers") + " " + after.getBoolean("observer"));
+        assertNotEquals(before.getString("tag"), after.getString("tag"));
+    }
+
+    private JsonObject listOfReplicaThatIs(String role) {
+        Reply.CellState cell = new Reply.CellState(
+                List.of(new Reply.ReplicaState(1, "one", 7301, 0, role, true, 1, 1, 0, 0)), 0, 0, 0, 0);
+        replica.status(() -> new ReplicaStatus(role, 2, true, "", 1, 1, 1, 1, cell));
+        replica.answer(call -> cell);
+        return server.get("/v1/cell/replicas").json();
+    }
+
+    @Test
     void aReplicaIsAddedAndRemoved() {
         replica.answer(call -> new Reply.Done());
         Wire.Response added =

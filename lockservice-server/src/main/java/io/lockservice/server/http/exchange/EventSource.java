@@ -155,6 +155,11 @@ public final class EventSource {
         return server.replica().status().cell().replicas();
     }
 
+    /** Whether this replica is an observer. */
+    public boolean isObserver() {
+        return server.replica().status().role().equals("observer");
+    }
+
     /** How long the client waits for a reply, in milliseconds. */
     public long timeoutMs() {
         return headers.timeoutMs();

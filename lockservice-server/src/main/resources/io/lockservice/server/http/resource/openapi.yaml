@@ -2682,7 +2682,7 @@ components:
           required: [replica, url]
           properties:
             replica: {type: integer}
-            url: {type: [string, 'null']}
+            url: {type: [string, 'null'], description: 'null from an observer, whose clients should stay there'}
     Session:
       type: object
       required: [session, client, leaseMs, remainingMs, metadata]
@@ -3312,6 +3312,7 @@ components:
         leader: {type: [integer, 'null'], description: the id of the replica that leads}
         replicas:
           type: array
+          description: the members that any client may use. Observers are left out
           items:
             type: object
             required: [id, host, http]
@@ -3319,7 +3320,8 @@ components:
               id: {type: integer}
               host: {type: string}
               http: {type: integer, description: the port for clients}
-        observer: {type: boolean, default: false, description: the replica gets no vote. Needs a finished upgrade}
+        observers: {type: integer, description: the number of observers in the cell}
+        observer: {type: boolean, description: the replica that got this request is an observer}
     Cell:
       type: object
       required:

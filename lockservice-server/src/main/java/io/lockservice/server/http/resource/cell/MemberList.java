@@ -17,7 +17,8 @@ import java.util.Set;
 
 /**
  * {@code GET /v1/cell/replicas}: the addresses of the members, at once or when they have changed. Every client keeps such a request
- * waiting, so the replica answers from its own state and needs no share of the watches.
+ * waiting, so the replica answers from its own state and needs no share of the watches. A client may use any address in the list, so
+ * observers are only counted.
  *
  * <p>Threading: the event loop of the requests.
  */
@@ -67,17 +68,22 @@ public final class MemberList {
 
     private static void send(Exchange exchange, Answer answer, List<Reply.ReplicaState> replicas) {
         CellIncarnations.name(exchange, replicas);
+        List<Reply.ReplicaState> listed =
+                replicas.stream().filter(each -> !each.observes()).toList();
         exchange.sendJson(200, answer, json -> {
             json.writeStringField("tag", tag(replicas));
             CellResource.leader(json, answer);
-            JsonText.objects(json, "replicas", replicas, CellResource::address);
+            JsonText.objects(json, "replicas", listed, CellResource::address);
+            json.writeNumberField("observers", replicas.size() - listed.size());
+            json.writeBooleanField("observer", exchange.events().isObserver());
         });
     }
 
+    /** All replicas have the same tag, because a proxy may send each request to another one. */
     private static String tag(List<Reply.ReplicaState> replicas) {
         Fingerprint hash = new Fingerprint();
-        replicas.forEach(
-                each -> hash.add(each.id() + " " + each.incarnation() + " " + each.host() + " " + each.http()));
+        replicas.forEach(each -> hash.add(each.id() + " " + each.incarnation() + " " + each.host() + " " + each.http()
+                + (each.observes() ? " observer" : "")));
         return HexFormat.of().toHexDigits(hash.value());
     }
 

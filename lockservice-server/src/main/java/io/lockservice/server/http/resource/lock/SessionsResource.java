@@ -86,7 +86,7 @@ public final class SessionsResource {
             JsonText.known(json, "remainingMs", opened.remainingMs());
             json.writeNumberField("epoch", answer.epoch());
             json.writeStringField("cell", cell);
-            leader(json, answer.leader());
+            leader(json, answer.leader(), exchange.events().isObserver());
         });
     }
 
@@ -94,14 +94,15 @@ public final class SessionsResource {
         return "/v1/sessions/" + session;
     }
 
-    private void leader(JsonGenerator json, int leader) throws IOException {
+    /** An observer gives no URL, because its clients would go there. */
+    private void leader(JsonGenerator json, int leader, boolean isObserver) throws IOException {
         if (leader == 0) {
             json.writeNullField("leader");
             return;
         }
         json.writeObjectFieldStart("leader");
         json.writeNumberField("replica", leader);
-        json.writeStringField("url", urls.apply(leader).orElse(null));
+        json.writeStringField("url", isObserver ? null : urls.apply(leader).orElse(null));
         json.writeEndObject();
     }
 
