@@ -40,7 +40,6 @@ final class Fleet implements AutoCloseable {
     private final Context loop = vertx.getOrCreateContext();
     private final List<HttpClientAgent> agents;
     private final Handshakes handshakes = new Handshakes();
-    private final List<Integer> ports;
     private final Map<String, InstanceStream.Event> events = new HashMap<>();
     private final List<LockService> clients = new ArrayList<>();
     private final Map<String, List<Long>> times = new LinkedHashMap<>();
@@ -50,9 +49,6 @@ final class Fleet implements AutoCloseable {
         this.cell = cell;
         cell.certificates.renew(TEAMS.stream().map(Subject::client).toList());
         agents = TEAMS.stream().map(this::agent).toList();
-        ports = CellProcesses.ALL.stream()
-                .map(id -> cell.processes.uri(id, "").getPort())
-                .toList();
     }
 
     private HttpClientAgent agent(String team) {
@@ -67,14 +63,26 @@ final class Fleet implements AutoCloseable {
                         .setKeyPath(cell.certificates.key(team).toString())));
     }
 
+    /** The replicas that a program is given. Every third group of three gets the observer, so that the voters have equal shares. */
+    List<Integer> replicasOf(int number) {
+        return cell.members.contains(SoakCell.OBSERVER) && number / 3 % 3 == 0
+                ? List.of(SoakCell.OBSERVER)
+                : CellProcesses.ALL;
+    }
+
     /** The number decides the program's team, replica and client. */
     Program create(int number, String id) {
         int team = number % TEAMS.size();
+        List<Integer> replicas = replicasOf(number);
         if (number % JAVA_EVERY != 0) {
+            List<Integer> ports = replicas.stream()
+                    .map(each -> cell.processes.uri(each, "").getPort())
+                    .toList();
             return new HttpProgram(
                     id, vertx, () -> new Line(agents.get(team), handshakes, ports, number), events, this::count);
         }
         LockService client = cell.client(TEAMS.get(team), id)
+                .urls(cell.urls(replicas))
                 .lease(Program.PATIENCE)
                 .timeout(Program.PATIENCE)
                 .connect();
@@ -105,6 +113,12 @@ final class Fleet implements AutoCloseable {
             begun.complete(actions);
         });
         return result(begun.future());
+    }
+
+    int replicaOf(Program program) {
+        Promise<Integer> replica = Promise.promise();
+        loop.runOnContext(now -> program.replica().onComplete(replica));
+        return result(replica.future());
     }
 
     private void count(String error) {

@@ -140,6 +140,11 @@ final class HttpProgram implements Program {
     }
 
     @Override
+    public Future<Integer> replica() {
+        return get(OWN_STATUS).map(status -> status.toJsonObject().getInteger("replica"));
+    }
+
+    @Override
     public Future<Long> lock(String name) {
         return send(HttpMethod.PUT, "/v1/locks" + name, JsonObject.of("waitMs", 40_000))
                 .compose(grant -> calls.ask(inSession(HttpMethod.DELETE, "/v1/locks" + name), "")

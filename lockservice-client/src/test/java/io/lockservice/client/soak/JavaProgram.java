@@ -6,6 +6,7 @@ import io.lockservice.Hold;
 import io.lockservice.LockService;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -74,6 +75,11 @@ final class JavaProgram implements Program {
     @Override
     public Future<Integer> list() {
         return call(() -> client.list(DIRECTORY).size());
+    }
+
+    @Override
+    public Future<Integer> replica() {
+        return call(() -> new JsonObject(client.request("GET", OWN_STATUS, "")).getInteger("replica"));
     }
 
     @Override

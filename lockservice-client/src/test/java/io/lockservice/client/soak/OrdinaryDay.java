@@ -1,6 +1,7 @@
 package io.lockservice.client.soak;
 
 import static io.lockservice.process.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.process.CellProcesses;
 import io.vertx.core.Future;
@@ -83,6 +84,20 @@ final class OrdinaryDay {
         changeSetting();
         changeSetting();
         listAndLock("", programs);
+        checkReplicas();
+    }
+
+    /** A Java client may have left the observer after a late answer, but must come back. No other program may be there. */
+    private void checkReplicas() {
+        for (int number = 0; number < PROGRAMS; number++) {
+            Program program = programs.get(number);
+            List<Integer> given = fleet.replicasOf(number);
+            if (!given.contains(fleet.replicaOf(program))) {
+                assertEquals(List.of(SoakCell.OBSERVER), given, program.id() + " has gone to the observer");
+                System.out.println(program.id() + " has left the observer");
+                until(program.id() + " is back", () -> fleet.replicaOf(program) == SoakCell.OBSERVER);
+            }
+        }
     }
 
     /** One program after the other lists and locks. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs an {@link OrdinaryDay}. With {@code -Dday.release=VERSION} the replicas run that release. */
+/** Runs an {@link OrdinaryDay}. With {@code -Dday.release=VERSION} the replicas run that release, without an observer. */
 @Tag("day")
 @Needs(LINUX)
 class OrdinaryDayIT {
@@ -47,14 +47,14 @@ class OrdinaryDayIT {
     public static void main(String[] arguments) throws Exception {
         Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "day-");
         System.out.println("The logs are in " + directory);
-        try (SoakCell cell = new SoakCell(directory, optionsOfPackages(directory), "")) {
+        try (SoakCell cell = new SoakCell(directory, optionsOfPackages(directory), "", arguments[1].isEmpty())) {
             cell.processes.useJar(JAR);
             // Linux divides CPU time among sessions first, so the fleet's many threads cannot starve a replica.
             cell.processes.startThrough("setpriv", "--pdeathsig", "KILL", "setsid");
             if (!arguments[1].isEmpty()) {
                 cell.processes.useRelease(Release.of(Integer.parseInt(arguments[1])));
             }
-            cell.processes.startAll();
+            cell.members.forEach(cell.processes::start);
             cell.awaitReady();
             try (Prometheus prometheus = new Prometheus(cell);
                     Fleet fleet = new Fleet(cell)) {

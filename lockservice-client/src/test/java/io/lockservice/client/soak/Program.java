@@ -9,6 +9,7 @@ interface Program {
     String SETTING = "/ls/local/app/setting";
     String DIRECTORY = "/ls/local/app/jobs";
     String SERVICE = "web";
+    String OWN_STATUS = "/v1/cell?consistency=stale";
 
     /** Its lease and timeout. They are longer than the defaults, because the cell and the fleet may share two cores. */
     Duration PATIENCE = Duration.ofSeconds(30);
@@ -35,6 +36,9 @@ interface Program {
 
     /** Completes with the number of children of the directory. */
     Future<Integer> list();
+
+    /** Completes with the id of the replica that gets its reads. */
+    Future<Integer> replica();
 
     /** Waits for a lock, and releases it. Completes with its token. */
     Future<Long> lock(String name);

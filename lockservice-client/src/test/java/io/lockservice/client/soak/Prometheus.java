@@ -3,7 +3,6 @@ package io.lockservice.client.soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
 import io.lockservice.server.FreePorts;
 import io.vertx.core.json.JsonArray;
@@ -29,7 +28,7 @@ final class Prometheus implements AutoCloseable {
         String settings = Files.readString(Path.of("../config/prometheus.yml"))
                 .replace(
                         "localhost:7301, localhost:7302, localhost:7303",
-                        cell.urls().replace("https://", " "))
+                        cell.urls(cell.members).replace("https://", " "))
                 .replace("# scheme", "scheme")
                 .replace(
                         "# tls_config: {ca_file: authority.pem}",
@@ -49,9 +48,7 @@ final class Prometheus implements AutoCloseable {
 
     void assertNoAlertHasFired() throws IOException, InterruptedException {
         assertEquals(
-                CellProcesses.ALL.size(),
-                query("lockservice_replica_ready == 1").size(),
-                "replicas that Prometheus sees");
+                cell.members.size(), query("lockservice_replica_ready == 1").size(), "replicas that Prometheus sees");
         assertEquals(JsonArray.of(), query("count_over_time(ALERTS{alertstate='firing'}[1y])"), "alerts");
     }
 

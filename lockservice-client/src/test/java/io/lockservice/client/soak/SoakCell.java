@@ -28,10 +28,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
-/** Three replica processes with TLS, DNS and ZooKeeper's port. */
+/** Three voters with TLS, DNS and ZooKeeper's port, and perhaps an observer with only TLS. */
 final class SoakCell implements AutoCloseable {
     /** The replica that is never restarted. */
     static final int STEADY = 1;
+
+    static final int OBSERVER = 4;
 
     /** No client loses its session on a busy machine, so a lost lock is a wrong answer. */
     static final Duration LEASE = Duration.ofMinutes(2);
@@ -50,6 +52,7 @@ final class SoakCell implements AutoCloseable {
             backup: {directory: backups, everyMs: 60000, keep: 2}
             audit: {fileBytes: 16384, files: 2}""";
 
+    final List<Integer> members;
     final Path directory;
     final Path backups;
     final CellProcesses processes;
@@ -64,16 +67,20 @@ final class SoakCell implements AutoCloseable {
                 Stream.of(List.of(HEAP), Sampler.JVM_OPTIONS, jvmOptions)
                         .flatMap(List::stream)
                         .toList(),
-                SETTINGS);
+                SETTINGS,
+                false);
     }
 
     /** A cell whose replicas are not started yet. */
-    SoakCell(Path directory, List<String> jvmOptions, String settings) throws IOException {
+    SoakCell(Path directory, List<String> jvmOptions, String settings, boolean hasObserver) throws IOException {
+        members = hasObserver ? List.of(1, 2, 3, OBSERVER) : CellProcesses.ALL;
         this.directory = directory;
         backups = Files.createDirectories(directory.resolve("backups"));
         certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(1_000));
         renewCertificates();
         processes = new CellProcesses(directory, jvmOptions.toArray(String[]::new));
+        processes.members(members.size());
+        processes.observer(OBSERVER);
         processes.openDns();
         processes.openZooKeeper();
         processes.configure("tls: {http: true}\n" + settings);
@@ -87,7 +94,7 @@ final class SoakCell implements AutoCloseable {
     /** Renews the certificates of all that live throughout, or creates them. */
     void renewCertificates() {
         List<Subject> subjects = new ArrayList<>(List.of(Subject.client("operator")));
-        CellProcesses.ALL.forEach(id -> subjects.add(Subject.replica(id, List.of("127.0.0.1"))));
+        members.forEach(id -> subjects.add(Subject.replica(id, List.of("127.0.0.1"))));
         Language.LIBRARIES.forEach(each -> subjects.add(Subject.client(each.toString())));
         certificates.renew(subjects);
     }
@@ -96,8 +103,13 @@ final class SoakCell implements AutoCloseable {
         return "https://" + processes.uri(id, "").getAuthority();
     }
 
+    /** The URLs of the voters. */
     String urls() {
-        return CellProcesses.ALL.stream().map(this::url).collect(Collectors.joining(","));
+        return urls(CellProcesses.ALL);
+    }
+
+    String urls(List<Integer> ids) {
+        return ids.stream().map(this::url).collect(Collectors.joining(","));
     }
 
     LockService connect(String principal, String name) {
@@ -131,7 +143,7 @@ final class SoakCell implements AutoCloseable {
     }
 
     void awaitReady() throws Exception {
-        for (int id : CellProcesses.ALL) {
+        for (int id : members) {
             until("replica " + id + " is ready", () -> {
                 assertTrue(processes.process(id).isAlive(), "replica " + id + " has stopped");
                 return probe(id).isReady();
@@ -141,7 +153,7 @@ final class SoakCell implements AutoCloseable {
 
     void assertNoErrorLogged() throws IOException {
         Predicate<String> isError = Pattern.compile("\\b(ERROR|SEVERE)\\b").asPredicate();
-        for (int id : CellProcesses.ALL) {
+        for (int id : members) {
             try (Stream<String> lines = Files.lines(directory.resolve("replica-" + id + ".log"))) {
                 assertEquals(List.of(), lines.filter(isError).limit(10).toList(), "errors of replica " + id);
             }
@@ -160,7 +172,7 @@ final class SoakCell implements AutoCloseable {
     /** Asks one replica as the operator. */
     final class Probe extends ReplicaProbe {
         private Probe(int id) {
-            super(SoakCell.this.http, url(id), processes.dnsPort(id), null);
+            super(SoakCell.this.http, url(id), id == OBSERVER ? -1 : processes.dnsPort(id), null);
         }
 
         boolean mayStop() {
