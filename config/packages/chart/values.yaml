@@ -24,6 +24,17 @@ cell: local
 # The pod NAME-1 is replica 1. To change the number in a running cell, follow "Change the members" in the manual.
 replicas: 3
 
+# Further replicas without a vote; see "Run observers" in the manual. They share all other values with the voters.
+observers:
+  # The pod NAME-observer-101 is replica 101.
+  replicas: 0
+  # The Services NAME-observer and NAME-observer-dns, with the same keys as in `service`.
+  service: {type: ClusterIP, loadBalancerSourceRanges: [], annotations: {}}
+  dnsService: {type: ClusterIP, loadBalancerSourceRanges: [], annotations: {}}
+  # Default: those of the voters.
+  nodeSelector: {}
+  tolerations: []
+
 # The Java heap of a replica. Give it at least 256: see docs/running/deploy.md.
 # Its container gets twice as much memory, and at least 512 MiB more.
 heapMiB: 512

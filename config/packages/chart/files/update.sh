@@ -1,5 +1,5 @@
 #!/bin/sh
-# Replaces the outdated pods of the StatefulSet $NAME in $NAMESPACE, and never stops a pod that serves while the cell needs it.
+# Replaces the outdated pods of the StatefulSets $SETS in $NAMESPACE, and never stops a pod that serves while the cell needs it.
 # The image has no tool for JSON, so this searches the API server's replies as text.
 set -u
 trap 'exit 143' TERM
@@ -23,15 +23,15 @@ say() {
 # Sets $down to the pods that are not ready, $outdated to the outdated ones, and $broken to those that are both. The last two have
 # NAME/UID, so that a request cannot hit a pod's successor.
 look() {
-    reply=$(api "apis/apps/v1/namespaces/$NAMESPACE/statefulsets/$NAME")
-    revision=$(field updateRevision) replicas=$(field replicas) available=$(field availableReplicas)
+    reply=$(api "apis/apps/v1/namespaces/$NAMESPACE/statefulsets/$name")
+    revision=$(field updateRevision) first=$(field start) replicas=$(field replicas) available=$(field availableReplicas)
     if [ -z "$revision" ] || [ "$(field generation)" != "$(field observedGeneration)" ]; then
         say "waiting for the StatefulSet $(field message)"
         return 1
     fi
     down='' outdated='' broken=''
-    for id in $(seq "$replicas"); do
-        pod=$NAME-$id
+    for id in $(seq "$first" $((first + replicas - 1))); do
+        pod=$name-$id
         reply=$(api "$pods/$pod")
         hash=$(field controller-revision-hash)
         if [ -z "$hash" ] || [ -n "$(field deletionTimestamp)" ]; then
@@ -57,7 +57,7 @@ may_stop() {
     # A smaller cell never has a replica to spare.
     [ "$replicas" -ge 3 ] || return 0
     reply=$(curl -s --max-time 120 --connect-timeout 5 --noproxy '*' --insecure -w ' %{http_code}' \
-        "https://$1.$NAME-replicas:$PORT/health/may-stop?replica=${1##*-}")
+        "https://$1.$name-replicas:$PORT/health/may-stop?replica=${1##*-}")
     case ${reply##* } in
         # A pod of an earlier release does not know the question.
         200 | 401 | 404) return 0 ;;
@@ -79,28 +79,31 @@ evict_a_spare() {
     say "${reasons#; }"
 }
 
-# The update may be the repair of a cell without a majority, whose budget allows no eviction. This happens only once: a pod that fails
-# later may be waiting for one that the update has broken.
-until look; do sleep 1; done
-for each in $broken; do
-    say "replacing ${each%/*}, which is not ready"
-    api "$pods/${each%/*}" -X DELETE -d "$(only "$each")" --fail -o /dev/null
-done
+# The voters come first, so that no observer delays them.
+for name in $SETS; do
+    # The update may be the repair of a cell without a majority, whose budget allows no eviction. This happens only once: a pod that fails
+    # later may be waiting for one that the update has broken.
+    until look; do sleep 1; done
+    for each in $broken; do
+        say "replacing ${each%/*}, which is not ready"
+        api "$pods/${each%/*}" -X DELETE -d "$(only "$each")" --fail -o /dev/null
+    done
 
-while true; do
-    if ! look; then
-        :
-    elif [ -n "$broken" ] && [ "$down" = "${broken%/*}" ]; then
-        evict "${broken# }"
-    elif [ -n "$down" ]; then
-        say "waiting for$down"
-    elif [ "$available" != "$replicas" ]; then
-        say 'waiting until all pods have been ready for minReadySeconds'
-    elif [ -n "$outdated" ]; then
-        evict_a_spare
-    else
-        say 'all pods are up to date and ready'
-        exit 0
-    fi
-    sleep 1
+    while true; do
+        if ! look; then
+            :
+        elif [ -n "$broken" ] && [ "$down" = "${broken%/*}" ]; then
+            evict "${broken# }"
+        elif [ -n "$down" ]; then
+            say "waiting for$down"
+        elif [ "$available" != "$replicas" ]; then
+            say 'waiting until all pods have been ready for minReadySeconds'
+        elif [ -n "$outdated" ]; then
+            evict_a_spare
+        else
+            break
+        fi
+        sleep 1
+    done
 done
+say 'all pods are up to date and ready'

@@ -12,6 +12,43 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
 {{ .Values.tls.secret | default (printf "%s-certs" (include "lockservice.name" .)) }}
 {{- end }}
 
+{{- /* The voters and the observers each have a StatefulSet, Services and a label `app` with their name. */}}
+{{- define "lockservice.groups" -}}
+{{- $name := include "lockservice.name" . }}
+{{- /* `helm upgrade --reuse-values` leaves out the default of a value that the installed chart lacks. */}}
+{{- $observers := .Values.observers | default dict }}
+{{- $internal := dict "type" "ClusterIP" "annotations" dict }}
+- name: {{ quote $name }}
+  value: replicas
+  first: 1
+  count: {{ int .Values.replicas }}
+  service: {{ toJson .Values.service }}
+  dnsService: {{ toJson .Values.dns.service }}
+  placement: {}
+- name: {{ $name }}-observer
+  value: observers.replicas
+  observes: true
+  first: 101
+  count: {{ int $observers.replicas }}
+  service: {{ $observers.service | default $internal | toJson }}
+  dnsService: {{ $observers.dnsService | default $internal | toJson }}
+  placement: {{ pick $observers "nodeSelector" "tolerations" | toJson }}
+{{- end }}
+
+{{- define "lockservice.members" -}}
+{{- range $group := include "lockservice.groups" . | fromYamlArray }}
+{{- range $id := untilStep (int .first) (int (add .first .count)) 1 }}
+- id: {{ $id }}
+  group: {{ quote $group.name }}
+  pod: {{ $group.name }}-{{ $id }}
+  host: {{ $group.name }}-{{ $id }}.{{ $group.name }}-replicas
+  {{- if $group.observes }}
+  observer: true
+  {{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* The ports of a replica, by their keys in cell.yaml. */}}
 {{- define "lockservice.ports" -}}
 http: 7301
@@ -40,8 +77,8 @@ tokenFile: kubernetes.token
 {{- define "lockservice.cell.yaml" -}}
 {{- $name := include "lockservice.name" . }}
 {{- $replicas := list }}
-{{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
-  {{- $address := dict "id" $id "host" (printf "%s-%d.%s-replicas" $name $id $name) "listen" "0.0.0.0" }}
+{{- range include "lockservice.members" . | fromYamlArray }}
+  {{- $address := set (pick . "id" "host" "observer") "listen" "0.0.0.0" }}
   {{- $replicas = append $replicas (merge $address (include "lockservice.ports" $ | fromYaml)) }}
 {{- end }}
 {{- $authority := empty .Values.tls.certManager.issuer | ternary "authority.pem" "authority-{id}.pem" }}

@@ -4,7 +4,8 @@
 {{- /* `helm upgrade --reuse-values` leaves out the default of a value that the installed chart lacks. */}}
 {{- $domain := .Values.clusterDomain | default "cluster.local" }}
 {{- if $values.issuer }}
-{{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
+{{- range include "lockservice.members" . | fromYamlArray }}
+{{- $id := .id }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -18,7 +19,7 @@ spec:
   commonName: replica-{{ $id }}
   dnsNames:
     {{- /* A client checks the name as it was given, and a pod's search path finds a host by each of these. */}}
-    {{- range $host := list (printf "%s-%d.%s-replicas" $name $id $name) $name (printf "%s-replicas" $name) }}
+    {{- range $host := list .host .group (printf "%s-replicas" .group) }}
     - {{ $host }}
     - {{ $host }}.{{ $namespace }}
     - {{ $host }}.{{ $namespace }}.svc

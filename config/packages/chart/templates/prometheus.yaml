@@ -1,15 +1,18 @@
 {{- $name := include "lockservice.name" . }}
 {{- $labels := merge (dict) (.Values.prometheus.labels | default dict) (include "lockservice.labels" . | fromYaml) }}
-{{- if .Values.prometheus.enabled -}}
+{{- if .Values.prometheus.enabled }}
+{{- range $group := include "lockservice.groups" . | fromYamlArray }}
+{{- with and $group.count $ }}
+---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ $name }}
+  name: {{ $group.name }}
   namespace: {{ quote .Release.Namespace }}
   labels: {{ toJson $labels }}
 spec:
   selector:
-    matchLabels: {app: {{ $name }}}
+    matchLabels: {app: {{ $group.name }}}
   podMetricsEndpoints:
     - port: http
       scheme: https
@@ -17,7 +20,7 @@ spec:
       authorization:
         credentials: {name: {{ quote .Values.prometheus.tokenSecret }}, key: token}
       tlsConfig:
-        serverName: {{ $name }}
+        serverName: {{ $group.name }}
         ca:
           {{- if .Values.tls.certManager.issuer }}
           secret: {name: {{ $name }}-replica-1, key: ca.crt}
@@ -29,6 +32,8 @@ spec:
         - {action: replace, targetLabel: job, replacement: lockservice/{{ .Release.Namespace }}/{{ $name }}}
         # A pod's address changes with each update.
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
+{{- end }}
 {{- if .Values.prometheus.alerts }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -4,11 +4,16 @@
   {{- fail (printf "%s cannot name the pods: set `name` to at most 52 small letters, digits and hyphens, with a letter first" $name) }}
 {{- end }}
 {{- /* Two cells of one name would overwrite each other's objects. Only .Release is shared by all subcharts, so it keeps the names. */}}
-{{- $key := printf "lockservice/%s" $name }}
-{{- if hasKey .Release $key }}
-  {{- fail (printf "two cells have the name %s: give the new one another `name`" $name) }}
+{{- range include "lockservice.members" . | fromYamlArray }}
+  {{- $key := printf "lockservice/%s" .group }}
+  {{- if ne (get $.Release $key | default $.Template.BasePath) $.Template.BasePath }}
+    {{- fail (printf "two cells have the name %s: give the new one another `name`" .group) }}
+  {{- end }}
+  {{- $_ := set $.Release $key $.Template.BasePath }}
 {{- end }}
-{{- $_ := set .Release $key true }}
+{{- if and (.Values.observers).replicas (or (gt (len $name) 43) (gt (int .Values.replicas) 100)) }}
+  {{- fail "observers need a `name` of at most 43 characters, and at most 100 `replicas`" }}
+{{- end }}
 {{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
   {{- fail (printf "`enabled: false` has no effect here: give the parent chart's dependency `condition: %s.enabled`" .Chart.Name) }}
 {{- end }}
@@ -38,16 +43,20 @@
 {{- end }}
 
 {{- /* A member without a pod is down, and the disruption budget does not know. Only a removed replica ends with status 0. */}}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 }}
-{{- range $id := untilStep (int (add1 .Values.replicas)) (int (add1 $running)) 1 }}
+{{- range $group := include "lockservice.groups" . | fromYamlArray }}
+{{- $running := lookup "apps/v1" "StatefulSet" $.Release.Namespace .name | dig "spec" dict }}
+{{- /* Another program may have a StatefulSet with the name for observers. */}}
+{{- $count := eq (int (dig "ordinals" "start" 0 $running)) (int .first) | ternary $running.replicas 0 }}
+{{- range $id := untilStep (int (add .first .count)) (int (add .first $count)) 1 }}
   {{- $removed := false }}
-  {{- range lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $id) | dig "status" "containerStatuses" list }}
+  {{- range lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $group.name $id) | dig "status" "containerStatuses" list }}
     {{- if and (eq .name "replica") (not .ready) }}
       {{- $removed = eq 0 (int (dig "state" "terminated" "exitCode" (dig "lastState" "terminated" "exitCode" 1 .) .)) }}
     {{- end }}
   {{- end }}
   {{- if not $removed }}
-    {{- $first := printf "before you lower `replicas`, run `lockctl members remove %d` and wait until that replica has ended." $id }}
+    {{- $first := printf "before you lower `%s`, run `lockctl members remove %d` and wait until that replica has ended." $group.value $id }}
     {{- fail (printf "%s If it is removed and its pod cannot run, lower the number with `kubectl scale` first" $first) }}
   {{- end }}
+{{- end }}
 {{- end }}

@@ -1,5 +1,8 @@
-{{- $name := include "lockservice.name" . }}
-{{- $ports := include "lockservice.ports" . | fromYaml -}}
+{{- $ports := include "lockservice.ports" . | fromYaml }}
+{{- range $group := include "lockservice.groups" . | fromYamlArray }}
+{{- with and $group.count $ }}
+{{- $name := $group.name }}
+---
 # For clients: any replica answers any request.
 apiVersion: v1
 kind: Service
@@ -7,9 +10,9 @@ metadata:
   name: {{ $name }}
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "lockservice.labels" . | nindent 4 }}
-  annotations: {{ toJson .Values.service.annotations }}
+  annotations: {{ toJson $group.service.annotations }}
 spec:
-  {{- include "lockservice.exposure" .Values.service | nindent 2 }}
+  {{- include "lockservice.exposure" $group.service | nindent 2 }}
   selector: {app: {{ $name }}}
   ports:
     - {name: http, port: {{ $ports.http }}, appProtocol: https}
@@ -40,11 +43,17 @@ metadata:
   name: {{ $name }}-dns
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "lockservice.labels" . | nindent 4 }}
-  annotations: {{ toJson .Values.dns.service.annotations }}
+  annotations: {{ toJson $group.dnsService.annotations }}
 spec:
-  {{- include "lockservice.exposure" .Values.dns.service | nindent 2 }}
+  {{- include "lockservice.exposure" $group.dnsService | nindent 2 }}
+  {{- if $group.observes }}
+  # An observer that is cut off is not ready, and can still give stale answers.
+  publishNotReadyAddresses: true
+  {{- end }}
   selector: {app: {{ $name }}}
   ports:
     - {name: dns, port: 53, targetPort: {{ $ports.dns }}, protocol: UDP}
     - {name: dns-tcp, port: 53, targetPort: {{ $ports.dns }}, protocol: TCP}
+{{- end }}
+{{- end }}
 {{- end }}

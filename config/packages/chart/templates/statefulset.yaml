@@ -1,17 +1,28 @@
 {{- $name := include "lockservice.name" . }}
 {{- $heap := int .Values.heapMiB }}
-{{- $memory := dict "memory" (printf "%dMi" (add $heap (max $heap 512))) -}}
+{{- $memory := dict "memory" (printf "%dMi" (add $heap (max $heap 512))) }}
+{{- range $group := include "lockservice.groups" . | fromYamlArray }}
+{{- with and $group.count $ }}
+{{- $pod := include "lockservice.pod" . | fromYaml }}
+{{- range $key, $value := $group.placement }}
+  {{- if $value }}{{ $_ := set $pod $key $value }}{{ end }}
+{{- end }}
+{{- /* Only a leader writes backups. */}}
+{{- $backups := and (not $group.observes) .Values.backup.claim }}
+{{- $file := include "lockservice.cell.yaml" . }}
+{{- if $group.observes }}{{ $file = omit (fromYaml $file) "backup" | toYaml }}{{ end }}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ $group.name }}
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "lockservice.labels" . | nindent 4 }}
 spec:
-  serviceName: {{ $name }}-replicas
-  replicas: {{ int .Values.replicas }}
-  # The number of a pod is the id of its replica, and ids start at 1.
-  ordinals: {start: 1}
+  serviceName: {{ $group.name }}-replicas
+  replicas: {{ $group.count }}
+  # The number of a pod is the id of its replica.
+  ordinals: {start: {{ $group.first }}}
   # No replica becomes ready alone, so OrderedReady could not start a cell.
   podManagementPolicy: Parallel
   # With Parallel, Kubernetes' rolling update stops a second pod while one is down. The job in update.yaml replaces the pods instead.
@@ -19,10 +30,10 @@ spec:
   # A replica with a new disk is ready shortly before it votes, and clients need a moment to find a new pod.
   minReadySeconds: 10
   selector:
-    matchLabels: {app: {{ $name }}}
+    matchLabels: {app: {{ $group.name }}}
   template:
     metadata:
-      labels: {app: {{ $name }}}
+      labels: {app: {{ $group.name }}}
       annotations:
         {{- range $key, $value := .Values.podAnnotations }}
         {{ quote $key }}: {{ quote $value }}
@@ -30,9 +41,9 @@ spec:
         # Each pod keeps the configuration with which it was created. From a ConfigMap, a bad change would reach every container that
         # restarts.
         lockservice/cell.yaml: |
-          {{- include "lockservice.cell.yaml" . | nindent 10 }}
+          {{- $file | nindent 10 }}
     spec:
-      {{- include "lockservice.pod" . | nindent 6 }}
+      {{- toYaml $pod | nindent 6 }}
       automountServiceAccountToken: false
       {{- if .Values.tokens.serviceAccounts }}
       serviceAccountName: {{ $name }}-replicas
@@ -45,7 +56,7 @@ spec:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: {{ quote . }}
               labelSelector:
-                matchLabels: {app: {{ $name }}}
+                matchLabels: {app: {{ $group.name }}}
       {{- end }}
       # A replica that gets TERM hands over its leadership and ends within five seconds.
       terminationGracePeriodSeconds: 15
@@ -86,7 +97,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockservice}
             - {name: configuration, mountPath: /etc/lockservice}
-            {{- if .Values.backup.claim }}
+            {{- if $backups }}
             - {name: backups, mountPath: /backups}
             {{- end }}
       volumes:
@@ -98,7 +109,8 @@ spec:
                   items:
                     - {path: cell.yaml, fieldRef: {fieldPath: "metadata.annotations['lockservice/cell.yaml']"}}
               {{- if .Values.tls.certManager.issuer }}
-              {{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
+              {{- range include "lockservice.members" . | fromYamlArray }}
+              {{- $id := .id }}
               - secret:
                   name: {{ $name }}-replica-{{ $id }}
                   items:
@@ -119,7 +131,7 @@ spec:
               {{- range .Values.extraSecrets }}
               - secret: {name: {{ quote . }}}
               {{- end }}
-        {{- with .Values.backup.claim }}
+        {{- with $backups }}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
         {{- end }}
@@ -137,6 +149,8 @@ spec:
         {{- end }}
         resources:
           requests: {storage: {{ .Values.storage.size }}}
+{{- end }}
+{{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,7 +1,9 @@
 {{- $name := include "lockservice.name" . }}
 {{- $pods := list }}
-{{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
-  {{- $pods = append $pods (printf "%s-%d" $name $id) }}
+{{- $sets := list }}
+{{- range include "lockservice.members" . | fromYamlArray }}
+  {{- $pods = append $pods .pod }}
+  {{- $sets = append $sets .group | uniq }}
 {{- end -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -17,7 +19,7 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "lockservice.labels" . | nindent 4 }}
 rules:
-  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get]}
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: {{ toJson $sets }}, verbs: [get]}
   - {apiGroups: [""], resources: [pods], resourceNames: {{ toJson $pods }}, verbs: [get, delete]}
   - {apiGroups: [""], resources: [pods/eviction], resourceNames: {{ toJson $pods }}, verbs: [create]}
 ---
@@ -67,7 +69,7 @@ spec:
             - |
               {{- .Files.Get "files/update.sh" | nindent 14 }}
           env:
-            - {name: NAME, value: {{ $name }}}
+            - {name: SETS, value: {{ join " " $sets | quote }}}
             - {name: PORT, value: {{ (include "lockservice.ports" . | fromYaml).http | quote }}}
             - {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
           resources:
