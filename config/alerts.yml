@@ -30,7 +30,8 @@ groups:
           runbook_url: docs/running/troubleshooting.md#no-replica-may-fail
 
       - alert: LockserviceReplicaDown
-        expr: up{job=~"lockservice.*"} < 1
+        # A replica that is down cannot tell its role, so this takes the last one.
+        expr: up{job=~"lockservice.*"} < 1 unless on (job, instance) last_over_time(lockservice_replica_observer[7d]) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -51,6 +52,7 @@ groups:
         expr: |
           lockservice_replica_ready
             and on (job, cell, replica) label_replace(lockservice_peer_reachable < 1, "replica", "$1", "peer", "(.+)")
+            unless lockservice_replica_observer == 1
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -58,12 +60,26 @@ groups:
           runbook_url: docs/running/troubleshooting.md#the-network-splits
 
       - alert: LockserviceNotReady
-        expr: lockservice_replica_ready < 1
+        expr: lockservice_replica_ready < 1 unless lockservice_replica_observer == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot serve'
           runbook_url: docs/running/troubleshooting.md#faults
+
+      - alert: LockserviceObserverBehind
+        # The observer says so itself, or Prometheus does not reach it, or the leader does not.
+        expr: |
+          max by (job, cell, replica) (
+            (lockservice_replica_observer == 1 unless (lockservice_state_age_seconds < 10 and lockservice_replica_ready == 1))
+              or (last_over_time(lockservice_replica_observer[7d]) == 1 and on (job, instance) up < 1)
+              or label_replace(lockservice_peer_observer == 1 and lockservice_peer_reachable < 1, "replica", "$1", "peer", "(.+)")
+          )
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Observer {{ $labels.replica }} of cell {{ $labels.cell }} is behind, is cut off or has stopped'
+          runbook_url: docs/running/observers.md#an-observer-is-behind
 
       - alert: LockserviceLeaderChanges
         expr: max by (job, cell) (changes(lockservice_epoch[1h])) > 3
@@ -115,9 +131,12 @@ groups:
           runbook_url: docs/running/backup.md#schedule-backups
 
       - alert: LockserviceRequestsFail
+        # An observer that is cut off has its own alert.
         expr: |
-          sum by (job, cell) (rate(lockservice_http_requests_seconds_count{status="5xx"}[2m]))
-            / sum by (job, cell) (rate(lockservice_http_requests_seconds_count[2m])) > 0.01
+          sum by (job, cell) (
+            rate(lockservice_http_requests_seconds_count{status="5xx"}[2m])
+              unless on (job, cell, replica) (lockservice_replica_observer == 1 and min_over_time(lockservice_replica_ready[3m]) < 1)
+          ) / sum by (job, cell) (rate(lockservice_http_requests_seconds_count[2m])) > 0.01
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -125,7 +144,11 @@ groups:
           runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceSlow
-        expr: histogram_quantile(0.99, sum by (job, cell, le) (rate(lockservice_answers_seconds_bucket[2m]))) > 0.25
+        # The answers of a far observer are always slow.
+        expr: |
+          histogram_quantile(0.99, sum by (job, cell, le) (
+            rate(lockservice_answers_seconds_bucket[2m]) unless on (job, cell, replica) lockservice_replica_observer == 1
+          )) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -151,7 +174,7 @@ groups:
 
       - alert: LockserviceLongQueue
         # Raise this number if an election has more candidates.
-        expr: max by (job, cell) (lockservice_lock_longest_queue) > 100
+        expr: max by (job, cell) (lockservice_lock_longest_queue unless lockservice_replica_observer == 1) > 100
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -341,3 +341,47 @@ tests:
       - expr: count by (alertname, replica) (ALERTS{alertname="LockserviceIssuerKeys",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="LockserviceIssuerKeys",replica="1"}', value: 1}]
+
+  - name: observer 4 is well, 5 is cut off, 6 lags, 7 has stopped, and only the leader knows the silent 8
+    interval: 10s
+    input_series:
+      - {series: 'up{job="lockservice",instance="a:1"}', values: 1x100}
+      - {series: 'up{job="lockservice",instance="a:7"}', values: 1x5 0x95}
+      - {series: 'lockservice_replica_observer{job="lockservice",instance="a:4",cell="a",replica="4"}', values: 1x100}
+      - {series: 'lockservice_replica_ready{job="lockservice",instance="a:4",cell="a",replica="4"}', values: 1x100}
+      - {series: 'lockservice_state_age_seconds{job="lockservice",instance="a:4",cell="a",replica="4"}', values: 0.1x100}
+      - {series: 'lockservice_replica_observer{job="lockservice",instance="a:5",cell="a",replica="5"}', values: 1x100}
+      - {series: 'lockservice_replica_ready{job="lockservice",instance="a:5",cell="a",replica="5"}', values: 0x100}
+      - {series: 'lockservice_state_age_seconds{job="lockservice",instance="a:5",cell="a",replica="5"}', values: 0+10x100}
+      - {series: 'lockservice_replica_observer{job="lockservice",instance="a:6",cell="a",replica="6"}', values: 1x100}
+      - {series: 'lockservice_replica_ready{job="lockservice",instance="a:6",cell="a",replica="6"}', values: 1x100}
+      - {series: 'lockservice_state_age_seconds{job="lockservice",instance="a:6",cell="a",replica="6"}', values: 30x100}
+      - {series: 'lockservice_replica_observer{job="lockservice",instance="a:7",cell="a",replica="7"}', values: 1x5 stale}
+      - {series: 'lockservice_peer_observer{job="lockservice",instance="a:1",cell="a",replica="1",peer="5"}', values: 1x100}
+      - {series: 'lockservice_peer_reachable{job="lockservice",instance="a:1",cell="a",replica="1",peer="5"}', values: 0x100}
+      - {series: 'lockservice_peer_observer{job="lockservice",instance="a:1",cell="a",replica="1",peer="8"}', values: 1x100}
+      - {series: 'lockservice_peer_reachable{job="lockservice",instance="a:1",cell="a",replica="1",peer="8"}', values: 0x100}
+      - {series: 'lockservice_http_requests_seconds_count{job="lockservice",instance="a:5",cell="a",replica="5",status="5xx"}', values: 0+100x100}
+      - {series: 'lockservice_answers_seconds_bucket{job="lockservice",instance="a:5",cell="a",replica="5",le="1"}', values: 0x100}
+      - {series: 'lockservice_answers_seconds_bucket{job="lockservice",instance="a:5",cell="a",replica="5",le="+Inf"}', values: 0+100x100}
+      - {series: 'lockservice_lock_longest_queue{job="lockservice",instance="a:5",cell="a",replica="5"}', values: 200x100}
+    promql_expr_test:
+      - expr: count by (alertname, replica) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="LockserviceObserverBehind",replica="5"}', value: 1}
+          - {labels: '{alertname="LockserviceObserverBehind",replica="6"}', value: 1}
+          - {labels: '{alertname="LockserviceObserverBehind",replica="7"}', value: 1}
+          - {labels: '{alertname="LockserviceObserverBehind",replica="8"}', value: 1}
+
+  - name: an observer is promoted, and then dies
+    interval: 10s
+    input_series:
+      - {series: 'up{job="lockservice",instance="a:1"}', values: 1x100}
+      - {series: 'up{job="lockservice",instance="a:4"}', values: 1x5 0x95}
+      - {series: 'lockservice_replica_observer{job="lockservice",instance="a:4",cell="a",replica="4"}', values: 1x2 0x2 stale}
+    promql_expr_test:
+      - expr: count by (alertname, replica) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="LockserviceReplicaDown"}', value: 1}

@@ -111,7 +111,7 @@ const Unreachable = ({cell}) => html`
 
 /** The worst finding. Without a leader, it also marks the page as stale. */
 const Trouble = ({cell, worst}) => html`
-    <p class="banner bad" role="alert"><strong>${worst.text}</strong>
+    <p class=${`banner ${worst.level}`} role="alert"><strong>${worst.text}</strong>
         ${cell.leader !== null ? html`<span>${worst.todo}</span>` : html`
             <span>This page shows what replica ${cell.asked} last knew, which may be out of date. Nothing can be changed.</span>
             <a href="#/">What to do</a>`}</p>`;
@@ -171,7 +171,7 @@ function Frame({cell, problem, reload}) {
         <main id="main" tabindex="-1" ref=${main} class=${isUnreachable ? 'old' : ''}>
             ${isUnreachable && html`<${Unreachable} cell=${cell} />`}
             ${problem instanceof Refusal && html`<p class="banner bad" role="alert">${problem.message}</p>`}
-            ${worst && worst.level === 'bad' && !isUnreachable && path !== '' && html`<${Trouble} cell=${cell} worst=${worst} />`}
+            ${worst && (worst.level === 'bad' || cell.leader === null) && !isUnreachable && path !== '' && html`<${Trouble} cell=${cell} worst=${worst} />`}
             ${!user && !problem && html`<${Problem} problem=${userProblem} />`}
             ${user && html`<${Page} cell=${cell} user=${user} name=${name} search=${search} below=${below} onSearch=${onSearch}
                 key=${`${path}${name} ${below}`} />`}

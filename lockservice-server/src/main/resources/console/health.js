@@ -10,6 +10,9 @@ const REFUSED_SHARE = 0.01;
 
 const ORDER = ['bad', 'warn'];
 
+export const observes = replica => replica.role === 'observer';
+export const votes = replica => replica.role !== 'learner' && !observes(replica);
+
 /**
  * Returns findings of the form `{level, text, todo}`.
  *
@@ -21,8 +24,11 @@ export function findings(cell, metrics, latest) {
     const {asked, ready} = cell;
     const found = [];
     const add = (level, text, todo) => found.push({level, text, todo});
-    const voters = cell.replicas.filter(each => each.role !== 'learner');
-    if (cell.leader === null) {
+    const voters = cell.replicas.filter(votes);
+    const isCutOff = cell.leader === null && observes(ready);
+    if (isCutOff) {
+        add('warn', `Observer ${asked} reaches no leader.`, 'The voters may still serve. Check them, and the network to them.');
+    } else if (cell.leader === null) {
         add('bad', 'The cell has no leader.',
             `It serves again once ${Math.floor(voters.length / 2) + 1} of its ${voters.length} replicas reach each other. Start those `
             + `that are down, or repair the network. If only replica ${asked} is cut off, the others still serve.`);
@@ -30,20 +36,23 @@ export function findings(cell, metrics, latest) {
         add('bad', 'The next failure can stop the cell.', 'Solve the problems of the replicas and their links. Ask lockctl may-stop before you stop one.');
     }
     const silent = cell.replicas.filter(each => each.reachable === false).map(each => each.id);
-    for (const replica of cell.replicas) {
+    for (const replica of cell.replicas.filter(each => !isCutOff || each.id === asked)) {
+        const name = `${observes(replica) ? 'Observer' : 'Replica'} ${replica.id}`;
         if (replica.refusal) {
-            add('warn', `Replica ${replica.id} is too old.`, replica.refusal);
+            add('warn', `${name} is too old.`, replica.refusal);
+        } else if (replica.reachable === false && observes(replica)) {
+            add('warn', `${name} does not answer.`, `The cell does not need it. Read its log on ${replica.host}, and check its network.`);
         } else if (replica.reachable === false) {
-            add('warn', `Replica ${replica.id} does not answer.`, `Check its process on ${replica.host}, and its network.`);
+            add('warn', `${name} does not answer.`, `Check its process on ${replica.host}, and its network.`);
         } else if (replica.lagSlots > LAGGING_SLOTS) {
-            add('warn', `Replica ${replica.id} is ${plural(replica.lagSlots, 'slot')} behind.`,
+            add('warn', `${name} is ${plural(replica.lagSlots, 'slot')} behind.`,
                 'If this number does not fall, its disk or network is too slow.');
         } else if (replica.problem) {
-            add('warn', `Replica ${replica.id} ${replica.problem}.`, `The cell cannot count on it. Read its log on ${replica.host}.`);
+            add('warn', `${name} ${replica.problem}.`, `${observes(replica) ? '' : 'The cell cannot count on it. '}Read its log on ${replica.host}.`);
         }
         // A replica that does not answer at all has its own finding.
         for (const link of (replica.hears ?? []).filter(each => !each.heard && !silent.includes(each.replica))) {
-            add('warn', `Replica ${replica.id} does not hear replica ${link.replica}.`,
+            add('warn', `${name} does not hear replica ${link.replica}.`,
                 `Check that replica ${link.replica} can connect to the bus port of replica ${replica.id} on ${replica.host}.`);
         }
         if (replica.diskLow) {

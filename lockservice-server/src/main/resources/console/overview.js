@@ -3,7 +3,7 @@
 import {html} from './htm.js';
 import {getPlain, getRaw} from './api.js';
 import {Chart} from './chart.js';
-import {findings} from './health.js';
+import {findings, observes, votes} from './health.js';
 import {useLive} from './live.js';
 import {Meter, Problem, bytes, count, duration, plural} from './parts.js';
 import {Table} from './table.js';
@@ -51,9 +51,12 @@ function History({history}) {
 }
 
 /** The most urgent finding in large letters, the others below it. */
+const kindOfVoters = cell => (cell.replicas.some(observes) ? 'voter' : 'replica');
+
 function Verdict({cell, found: [worst, ...others], voters}) {
     if (!worst) {
-        const works = voters === 1 ? 'Its only replica works.' : `All ${voters} replicas work.`;
+        const kind = kindOfVoters(cell);
+        const works = voters === 1 ? `Its only ${kind} works.` : `All ${voters} ${kind}s work.`;
         const next = cell.faultTolerance > 0 ? `${cell.faultTolerance === 1 ? 'One' : cell.faultTolerance} may fail, and the cell goes on.` : 'None may fail.';
         return html`<section class="verdict good"><${Sign} shape="m8 12.5 3 3 5.5-6.5" />
             <div><h2>The cell is healthy</h2><p>${works} ${next}</p></div></section>`;
@@ -104,7 +107,7 @@ export function Overview({cell, user}) {
     const {data: history, problem} = useLive(signal => getPlain('v1/cell/history', signal), 10_000);
     const latest = history && history.samples[history.samples.length - 1];
     const found = findings(cell, metrics, latest);
-    const voters = cell.replicas.filter(each => each.role !== 'learner').length;
+    const voters = cell.replicas.filter(votes).length;
     return html`
         <h1 class="hidden">Overview</h1>
         <${Verdict} cell=${cell} found=${found} voters=${voters} />
@@ -112,7 +115,7 @@ export function Overview({cell, user}) {
         ${user.operator && cell.leader !== null && html`<${Security} />`}
         <dl class="figures">
             <${Figure} title="Leader" value=${cell.leader === null ? 'none' : `Replica ${cell.leader}`}>epoch ${count(cell.epoch)}<//>
-            <${Figure} title="May still fail" value=${count(cell.faultTolerance)}>of ${plural(voters, 'replica')}<//>
+            <${Figure} title="May still fail" value=${count(cell.faultTolerance)}>of ${plural(voters, kindOfVoters(cell))}<//>
             <${Figure} title="Sessions" value=${count(cell.sessions)} />
             <${Figure} title="Locks in use" value=${count(cell.locks)} />
             <${Figure} title="Names" value=${count(cell.nodes)} />

@@ -1,5 +1,6 @@
 // The replicas, how far each has the log, and which hears which.
 
+import {observes} from './health.js';
 import {html} from './htm.js';
 import {Action, Badge, count, duration, hostAndPort} from './parts.js';
 import {Table} from './table.js';
@@ -7,7 +8,7 @@ import {Table} from './table.js';
 const isBehind = replica => replica.lagSlots > 0;
 
 export const State = ({replica}) => (replica.refusal ? html`<${Badge} level="bad">too old<//>` : replica.reachable === false
-    ? html`<${Badge} level="bad">no answer<//>`
+    ? html`<${Badge} level=${observes(replica) ? 'warn' : 'bad'}>${observes(replica) && 'observer, '}no answer<//>`
     : replica.reachable === null ? html`<${Badge}>unknown<//>`
         : html`<${Badge} level=${replica.role === 'learner' || replica.diskLow || replica.problem ? 'warn' : 'good'}>${replica.role}${replica.diskLow && ', disk nearly full'}<//>`);
 
@@ -45,7 +46,7 @@ export function Replicas({cell, user}) {
             <p>Clients wait for a moment. Sessions and locks stay.</p><//>`;
     return html`
         <h1>Replicas</h1>
-        <p class="lead">Each replica has a copy of the log. The cell works as long as a majority of them can reach each other.</p>
+        <p class="lead">Each replica has a copy of the log. The cell works as long as a majority of the voters can reach each other.</p>
         ${cell.level && html`<p class="lead">The cluster version is ${cell.level}${cell.heldBack ? `: ${cell.heldBack}` : ''}.</p>`}
         <${Table} label="Replicas" kind="members" keyOf=${each => each.id} rows=${cell.replicas} empty="This replica knows no others." columns=${[
             ['Replica', each => html`<b>Replica ${each.id}</b>`, '', each => each.id],

@@ -543,8 +543,10 @@ public final class Replica {
     /** The status of this replica, for health checks and operators. */
     public ReplicaStatus status() {
         String obstacle = obstacle();
+        // Alerts must know an observer before it has joined.
+        Configuration roles = paxos.membership().isMember() ? configuration() : settings.configuration();
         return new ReplicaStatus(
-                configuration().isObserver(id()) ? "observer" : leadership.role(),
+                roles.isObserver(id()) ? "observer" : leadership.role(),
                 leadership.leader(),
                 obstacle.isEmpty(),
                 obstacle,
@@ -561,7 +563,8 @@ public final class Replica {
                         state.pastVersions().heapBytes()),
                 diskSpace.own(),
                 lastLocks,
-                identity.id());
+                identity.id(),
+                leadership.stateAgeMs(nowNanos));
     }
 
     /**

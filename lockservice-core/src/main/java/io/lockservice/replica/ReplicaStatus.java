@@ -22,6 +22,7 @@ import java.util.List;
  * @param disk how much space its disk has
  * @param locks the worst of the locks, when it last looked at the cell
  * @param cellId the id of its cell, as far as it knows one
+ * @param stateAgeMs how long ago its state was last known to be current, or -1 if it was not since its start
  */
 public record ReplicaStatus(
         String role,
@@ -37,7 +38,8 @@ public record ReplicaStatus(
         Heap heap,
         DiskSpace disk,
         Locks locks,
-        CellId cellId) {
+        CellId cellId,
+        long stateAgeMs) {
     /**
      * The worst of the locks. A hold that this replica has from a checkpoint counts from then, so an age can be too low.
      *
@@ -110,7 +112,13 @@ public record ReplicaStatus(
                 Heap.UNLIMITED,
                 DiskSpace.ENOUGH,
                 Locks.NONE,
-                CellId.NONE);
+                CellId.NONE,
+                -1);
+    }
+
+    /** Whether it is an observer, as far as it knows. */
+    public boolean observes() {
+        return role.equals("observer");
     }
 
     /** Whether its disk is full or nearly full. */

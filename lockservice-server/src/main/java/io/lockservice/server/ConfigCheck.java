@@ -36,8 +36,15 @@ final class ConfigCheck {
     static String of(Invocation.Check asked) {
         CellConfig config = asked.config();
         warn(config);
+        List<Integer> observers = config.replicas().stream()
+                .filter(CellConfig.Member::observer)
+                .map(CellConfig.Member::id)
+                .toList();
         String valid = asked.file() + " is valid: cell '" + config.cell() + "', replicas "
-                + config.replicas().stream().map(CellConfig.Member::id).toList() + ".";
+                + config.replicas().stream()
+                        .filter(each -> !each.observer())
+                        .map(CellConfig.Member::id)
+                        .toList() + (observers.isEmpty() ? "." : ", observers " + observers + ".");
         boolean namesFiles = config.tls() != null
                 || Authenticator.acceptsCredentials(config)
                 || config.zooKeeperLogins().jaasFile() != null;

@@ -176,4 +176,23 @@ class ConsoleTest {
         browser.check("the warnings on a phone");
         browser.save(IMAGES.resolve("warnings-phone.png"));
     }
+
+    @Test
+    @Order(7)
+    void aSilentOrCutOffObserverIsNoOutage() throws Exception {
+        List<Integer> ports = FreePorts.take(2);
+        calls.send(
+                "POST",
+                "/v1/cell/replicas",
+                "{\"id\":4,\"host\":\"127.0.0.1\",\"bus\":%d,\"http\":%d,\"observer\":true}"
+                        .formatted(ports.get(0), ports.get(1)));
+        browser.go("", "Observer 4 does not answer.");
+        browser.await("of 3 voters");
+        browser.awaitValue("document.querySelector('.verdict').className", "verdict warn");
+        assertEquals("warn: Observer 4 reaches no leader.", browser.run("""
+                const cell = {asked: 4, leader: null, ready: {role: 'observer'}, replicas: [{id: 1, role: 'follower', reachable: false}]};
+                return import(new URL('health.js', document.querySelector('script[type=module]').src))
+                    .then(({findings}) => findings(cell).map(each => `${each.level}: ${each.text}`).join());
+                """));
+    }
 }

@@ -92,6 +92,7 @@ class MayStopCommandTest {
 
             cell.kill(List.of(1, 2));
             awaitAdvice(cell, "only observers answer");
+            run(cell, "may-stop 3 --timeout 2 --wait 2m").succeeded();
             cell.kill(3);
             cell.start(1);
             awaitAdvice(cell, "Start or reconnect replica 2 and replica 4;");

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ public record Restoration(List<String> lines) {
         if (!Files.isRegularFile(from)) {
             throw new RestoreRefused("there is no file " + from + "; name the backup with --from");
         }
-        if (config.configuration().isObserver(replicaId)) {
+        if (config.member(replicaId).filter(CellConfig.Member::observer).isPresent()) {
             throw new RestoreRefused("replica " + replicaId
                     + " is an observer in this file; use a file that lists the voters of the new cell");
         }
@@ -75,6 +76,7 @@ public record Restoration(List<String> lines) {
                             + " issued the numbers up to " + Instant.ofEpochMilli(earliestMs)
                             + " and would issue them again; correct the clock, or set it ahead of that time for the restore");
         }
+        String age = age(backup.state().timeMs(), nowUnixMs);
         AtomicReference<StateFromBackup> initial = new AtomicReference<>();
         RestoredDirectory.make(data, config.cell(), replicaId, summary.revision(), dataIncarnation -> {
             progress.accept("restore: step 2 of 2, writing " + data);
@@ -83,7 +85,18 @@ public record Restoration(List<String> lines) {
             return state.checkpoint();
         });
         return new Restoration(
-                lines(summary, data, config, replicaId, Objects.requireNonNull(initial.get()), nowUnixMs));
+                lines(summary, age, data, config, replicaId, Objects.requireNonNull(initial.get()), nowUnixMs));
+    }
+
+    /** A cell at rest writes no time into its log, so the state may have been current for longer. */
+    private static String age(long changedUnixMs, long nowUnixMs) {
+        if (changedUnixMs == 0) {
+            return "The backup does not say when its state last changed.";
+        }
+        Duration age = Duration.ofMillis(Math.max(0, nowUnixMs - changedUnixMs));
+        return "This state last changed at " + Instant.ofEpochMilli(changedUnixMs) + ", which is " + age.toHours()
+                + " h " + age.toMinutesPart() + " min " + age.toSecondsPart()
+                + " s ago. It lacks all later writes of the old cell.";
     }
 
     private static void refuseClockBehind(Path from, long nowUnixMs) throws IOException {
@@ -132,6 +145,7 @@ public record Restoration(List<String> lines) {
 
     private static List<String> lines(
             CheckpointSummary backup,
+            String age,
             Path data,
             CellConfig config,
             int replicaId,
@@ -140,6 +154,7 @@ public record Restoration(List<String> lines) {
         List<String> lines = new ArrayList<>();
         lines.add("Cell '" + config.cell() + "' as of revision " + backup.revision() + " and epoch " + backup.epoch()
                 + " is restored in " + data + " for replica " + replicaId + ".");
+        lines.add(age);
         lines.add("So that none of them is issued twice, these numbers continue above the value for "
                 + Instant.ofEpochMilli(nowUnixMs)
                 + ", the time of this machine. If it is wrong, delete the directory, set the clock and restore again:");

@@ -77,6 +77,9 @@ public final class ConfigFile {
     private CellConfig config() {
         String cell = cell();
         List<CellConfig.Member> replicas = MemberList.read(root.sections("replicas", REPLICAS));
+        if (replicas.stream().allMatch(CellConfig.Member::observer)) {
+            throw root.error("replicas", "has only observers; list at least one voter of the cell too");
+        }
         CellConfig config = new CellConfig(
                 cell,
                 replicas,

@@ -17,7 +17,8 @@ final class Cors {
     private static final String READING = "GET, HEAD";
     private static final String SHOWN =
             "ETag, Location, Retry-After, Lockservice-Revision, Lockservice-Epoch, Lockservice-Replica, "
-                    + "Lockservice-Cell-Id, Lockservice-Data, Lockservice-Cacheable, Lockservice-Version-Revision, Lockservice-Version-Time";
+                    + "Lockservice-Cell-Id, Lockservice-Data, Lockservice-Cacheable, Lockservice-Version-Revision, Lockservice-Version-Time, "
+                    + "Lockservice-State-Age-Ms";
 
     /** How long a browser may cache the permission, in seconds. */
     private static final String KEPT = "600";

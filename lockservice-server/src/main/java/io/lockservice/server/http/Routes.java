@@ -92,7 +92,7 @@ final class Routes {
         var history = new RequestStatsResource(settings.replica(), httpMetrics::history);
         var quotas = new QuotasResource(admission, settings.replica(), settings.values());
         var health = new HealthResource(server.replica());
-        var mayStop = new MayStopResource(admission, settings.replica(), settings.values());
+        var mayStop = new MayStopResource(admission, server.replica(), settings.replica(), settings.values());
         var metrics =
                 new MetricsResource(httpMetrics::text, new ServiceMetrics(view, settings.cell(), settings.replica()));
         // The router tries one path after the other, so the busiest come first.

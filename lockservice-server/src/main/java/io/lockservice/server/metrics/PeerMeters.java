@@ -77,6 +77,11 @@ final class PeerMeters {
         MeterRegistrar ofPeer = register.tagged("peer", Integer.toString(peer));
         return List.of(
                 ofPeer.gauge(
+                        "lockservice.peer.observer",
+                        MeterRegistrar.BOOLEAN,
+                        "1 if the peer is an observer. NaN at followers",
+                        () -> ofLeader(peer, each -> MeterRegistrar.number(each.observes()))),
+                ofPeer.gauge(
                         "lockservice.peer.reachable",
                         MeterRegistrar.BOOLEAN,
                         "1 if the leader has heard from the peer lately. NaN at followers",

@@ -31,6 +31,16 @@ final class StateMeters {
                 "1 if this replica can serve: it knows a serving leader, that leader hears it, and it has caught up",
                 () -> MeterRegistrar.number(replica.get().ready()));
         register.gauge(
+                "lockservice.replica.observer",
+                MeterRegistrar.BOOLEAN,
+                "1 if this replica is an observer",
+                () -> MeterRegistrar.number(replica.get().observes()));
+        register.gauge(
+                "lockservice.state.age",
+                MeterRegistrar.SECONDS,
+                "How old this replica's stale reads can be. NaN if it has not caught up with a leader since its start",
+                () -> seconds(replica.get().stateAgeMs()));
+        register.gauge(
                 "lockservice.disk.low",
                 MeterRegistrar.BOOLEAN,
                 "1 if the disk of this replica is full or nearly full",
@@ -129,6 +139,10 @@ final class StateMeters {
 
     static boolean isLeader(ReplicaStatus status) {
         return status.role().equals(LEADER);
+    }
+
+    private static double seconds(long ms) {
+        return ms < 0 ? Double.NaN : ms / MS_PER_SECOND;
     }
 
     private static double tolerance(Reply.CellState cell) {

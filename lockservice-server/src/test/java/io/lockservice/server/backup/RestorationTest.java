@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.checkpoint.StateFromBackup;
@@ -16,10 +18,12 @@ import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.Verification;
+import io.lockservice.wire.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +74,18 @@ class RestorationTest {
         assertTrue(said.contains("revision: 1 -> " + StateFromBackup.numberAt(NOW)), said);
         assertTrue(said.contains("a jump of " + (StateFromBackup.numberAt(NOW) - 1)), said);
         assertTrue(said.contains("empty data directories 1 and 3"), said);
+    }
+
+    @Test
+    void saysHowOldTheStateIs() throws IOException {
+        Backups timed = new Backups(temporary.resolve("timed"));
+        timed.state.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
+        timed.state.apply(new Command.SetTime(NOW - 3_723_000));
+        timed.write("hello");
+        String said = restore(timed.take().file(), Backups.CONFIG, 2, data, NOW)
+                .lines()
+                .get(1);
+        assertTrue(said.contains(Instant.ofEpochMilli(NOW - 3_723_000) + ", which is 1 h 2 min 3 s ago"), said);
     }
 
     @Test

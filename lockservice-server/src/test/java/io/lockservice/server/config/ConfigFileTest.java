@@ -80,6 +80,15 @@ class ConfigFileTest {
     }
 
     @Test
+    void refusesAFileWithoutAVoter(@TempDir Path own) throws IOException {
+        Path only = Files.writeString(
+                own.resolve("cell.yaml"), "cell: a\nreplicas: [{id: 1, host: a, bus: 1, http: 2, observer: true}]");
+        String said =
+                assertThrows(ConfigException.class, () -> ConfigFile.read(only)).toString();
+        assertTrue(said.contains("replicas: has only observers"), said);
+    }
+
+    @Test
     void theNameServersOfZonesAreTheReplicasWithDnsByDefault() throws IOException {
         assertEquals(
                 new DnsZones(List.of("consul"), List.of("beta.example")),

@@ -31,7 +31,8 @@ final class CellIdHeaderTest extends ResourceTest {
                 ReplicaStatus.Heap.UNLIMITED,
                 DiskSpace.ENOUGH,
                 ReplicaStatus.Locks.NONE,
-                new CellId(id)));
+                new CellId(id),
+                -1));
     }
 
     @Test

@@ -95,9 +95,9 @@ public final class MayStopCommand extends CellCommand {
         try {
             members = membersFromNowOn(client);
         } catch (NoLeaderException failure) {
-            if (Problems.isCode(failure, ProblemCode.NO_LEADER)
-                    || !ReplicaViews.ask(shell()).isEmpty()) {
-                return "the cell has no leader";
+            ReplicaViews views = ReplicaViews.ask(shell());
+            if (Problems.isCode(failure, ProblemCode.NO_LEADER) || !views.isEmpty()) {
+                return views.observers().contains(replica) ? "" : "the cell has no leader";
             }
             throw failure;
         }

@@ -116,7 +116,7 @@ final class ReplicaViews {
     }
 
     /** Asks the newest view, because a replica that is cut off may have missed a change of roles. */
-    private Set<Integer> observers() {
+    Set<Integer> observers() {
         return views.values().stream()
                 .map(Raw::value)
                 .max(Comparator.comparingLong(CellApi.Cell::revision))

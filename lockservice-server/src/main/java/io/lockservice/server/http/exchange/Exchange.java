@@ -206,6 +206,7 @@ public final class Exchange {
     /** The query parameters. Call {@link Query#finish} to refuse unknown ones. */
     public Query query() {
         query = Query.parse(target.query());
+        replies.answers(query);
         return query;
     }
 

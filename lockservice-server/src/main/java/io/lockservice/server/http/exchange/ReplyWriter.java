@@ -5,6 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ final class ReplyWriter {
     private final boolean showsState;
 
     private final @Nullable TracedRequest traced;
+    private @Nullable Query query;
 
     /** {@code traced} is null if the request does not belong to a trace. */
     ReplyWriter(RequestTransport transport, ServerContext server, String path, @Nullable TracedRequest traced) {
@@ -34,6 +36,11 @@ final class ReplyWriter {
         this.server = server;
         this.showsState = path.startsWith("/v1/") || path.equals("/v1");
         this.traced = traced;
+    }
+
+    /** The reply is for this query. */
+    void answers(Query asked) {
+        query = asked;
     }
 
     void problem(@Nullable Answer answer, Problem problem) {
@@ -84,6 +91,11 @@ final class ReplyWriter {
     void state(@Nullable Answer answer) {
         if (answer != null) {
             transport.state(answer.revision(), answer.epoch(), answer.replica());
+            long ageMs =
+                    query != null && query.isStale() ? server.replica().status().stateAgeMs() : -1;
+            if (ageMs >= 0) {
+                transport.header("Lockservice-State-Age-Ms", Long.toString(ageMs));
+            }
         } else {
             var status = server.replica().status();
             transport.state(status.revision(), status.epoch(), server.replicaId());

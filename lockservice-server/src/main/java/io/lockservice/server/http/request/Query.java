@@ -23,6 +23,7 @@ public final class Query {
 
     private final Map<String, List<String>> left;
     private final List<String> known = new ArrayList<>(4);
+    private boolean stale;
 
     private Query(Map<String, List<String>> left) {
         this.left = left;
@@ -124,7 +125,7 @@ public final class Query {
     /** The maximum staleness of a read, from {@code consistency} and {@code maxStaleMs}. See {@link Input.Called}. */
     public long maxStaleMs() {
         String consistency = text("consistency");
-        boolean stale = "stale".equals(consistency);
+        stale = "stale".equals(consistency);
         if (consistency != null && !stale && !consistency.equals("linearizable")) {
             throw bad("consistency", "consistency must be linearizable or stale");
         }
@@ -145,6 +146,11 @@ public final class Query {
     /** Whether the resource has looked for {@code consistency}, and so can read without a leader. */
     public boolean offersStale() {
         return known.contains("consistency");
+    }
+
+    /** Whether {@link #maxStaleMs} has found that the caller wants a stale read. */
+    public boolean isStale() {
+        return stale;
     }
 
     /** Refuses parameters that the resource has not read. */

@@ -129,6 +129,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionPage'}}}
@@ -159,6 +160,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionDetail'}}}
@@ -238,6 +240,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/LockPage'}}}
@@ -337,6 +340,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Lock'}}}
@@ -403,6 +407,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -510,6 +515,7 @@ paths:
             Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -523,6 +529,7 @@ paths:
             Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
@@ -603,6 +610,7 @@ paths:
             Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -708,6 +716,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -941,6 +950,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/HistoryRules'}}}
@@ -976,6 +986,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/VersionPage'}}}
@@ -1313,6 +1324,7 @@ paths:
             Lockservice-Data: {$ref: '#/components/headers/Data'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -1362,6 +1374,7 @@ paths:
             Lockservice-Data: {$ref: '#/components/headers/Data'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -1395,6 +1408,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/InstanceReport'}}}
@@ -1512,6 +1526,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -1546,6 +1561,7 @@ paths:
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content:
@@ -1571,6 +1587,7 @@ paths:
             Lockservice-Data: {$ref: '#/components/headers/Data'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Cell'}}}
@@ -1938,7 +1955,7 @@ paths:
       summary: Ask whether a replica may stop now
       description: >-
         The answer takes about a second, so that a replica that was killed just before does not count. A yes reserves nothing. An id that
-        is not a member gets `404 not-found`.
+        is not a member gets `404 not-found`. An observer says yes for itself even without a leader.
       security: []
       parameters:
         - name: replica
@@ -2047,6 +2064,11 @@ components:
     Replica:
       description: the replica whose state the reply shows
       schema: {type: integer}
+    StateAge:
+      description: >-
+        with `consistency=stale`, the milliseconds since the replica's state was last known to be current. It is missing if the replica
+        has not caught up with a leader since its start
+      schema: {type: integer, format: int64}
     CellId:
       description: the id of the cell, which is new after each bootstrap and restore. It is missing if the replica knows none
       schema: {type: string}
@@ -2236,6 +2258,7 @@ components:
           schema: {type: string}
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+        Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
         Lockservice-Replica: {$ref: '#/components/headers/Replica'}
         Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
       content:
@@ -3370,7 +3393,6 @@ components:
         id: {type: integer}
         host: {type: string}
         http: {type: integer, description: the port for clients}
-        observer: {type: boolean, default: false, description: the replica gets no vote. Needs a finished upgrade}
         incarnation: {type: [string, 'null'], description: identifies its data}
         role: {type: string, x-extensible-enum: [leader, follower, learner, observer]}
         reachable: {type: [boolean, 'null'], description: null if a follower tells of another follower}

@@ -6,6 +6,7 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.server.admission.Admission;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.request.Query;
@@ -29,14 +30,16 @@ public final class MayStopResource {
     private static final int MAX_ID = 255;
 
     private final Admission admission;
+    private final ReplicaView own;
     private final int self;
     private final long pauseMs;
 
     /** The questions that will share the next read, with the replica that each is about. */
     private @Nullable Map<Exchange, Integer> gathering;
 
-    public MayStopResource(Admission admission, int self, Settings settings) {
+    public MayStopResource(Admission admission, ReplicaView own, int self, Settings settings) {
         this.admission = admission;
+        this.own = own;
         this.self = self;
         this.pauseMs = 2 * ReplicaSettings.silentAfterMs(settings);
     }
@@ -65,12 +68,12 @@ public final class MayStopResource {
         return questions;
     }
 
-    private static void replyToAll(Map<Exchange, Integer> questions, Answer answer) {
+    private void replyToAll(Map<Exchange, Integer> questions, Answer answer) {
         Map.copyOf(questions)
                 .forEach((exchange, replica) -> exchange.guard(() -> reply(exchange, replica, answer.reply())));
     }
 
-    private static void reply(Exchange exchange, int replica, Reply cell) {
+    private void reply(Exchange exchange, int replica, Reply cell) {
         String risk = risk(replica, cell);
         if (!risk.isEmpty()) {
             exchange.header("Retry-After", "1");
@@ -84,8 +87,11 @@ public final class MayStopResource {
         });
     }
 
-    private static String risk(int replica, Reply reply) {
-        if (reply instanceof Reply.Failed failed) {
+    private String risk(int replica, Reply reply) {
+        // The leader's word comes first, because it may just have promoted this observer.
+        if (reply instanceof Reply.Failed && replica == self && own.status().observes()) {
+            return "";
+        } else if (reply instanceof Reply.Failed failed) {
             return failed.problem().code() == ProblemCode.NO_LEADER
                     ? "the cell has no leader, or this replica cannot reach it"
                     : "the leader has not described the cell: "
