@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Runs five replicas in three simulated sites, loses each site in turn, and prints what clients notice.
 
+With --two-sites it drills docs/running/two-sites.md instead, and measures what observers cost.
+
 Each replica has a network namespace. This program carries their packets, with the delays and the bandwidth below.
 It needs root, `ip`, `unshare` and `nsenter`, and uses no network of the machine.
 """
@@ -14,7 +16,11 @@ import http.client
 import itertools
 import json
 import os
+import re
+import resource
 import select
+import shlex
+import signal
 import statistics
 import struct
 import subprocess
@@ -38,19 +44,29 @@ LONGEST_QUEUE_SECONDS = 0.1
 # This program's own address. It stands beside each replica, so its packets are neither delayed nor lost.
 CLIENT = 100
 ROOT = Path(__file__).resolve().parents[2]
+SERVER = ROOT / "lockservice-server/target/lockservice-server.jar"
+LOCKCTL = ROOT / "lockservice-client/target/lockctl.jar"
+# The replicas share this machine, so each saves the work of the optimizing compiler.
+JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-jar"]
+
+# For --two-sites. The control is a cell without observers.
+VOTERS, OBSERVERS, CONTROL = [1, 2, 3], [4, 5, 6], [7, 8, 9]
+TWO_SITES = {"A": VOTERS + CONTROL, "B": OBSERVERS}
+LEASE_SECONDS = 10
 
 
 class Network:
     """Carries IP packets between the namespaces."""
 
-    def __init__(self) -> None:
+    def __init__(self, sites: dict[str, list[int]]) -> None:
+        self._site_of = {replica: site for site, replicas in sites.items() for replica in replicas}
         self.lost: str | None = None
         self.slow_bytes = 0
         # Each namespace ends with this program, which holds the input of its `cat`.
         self._namespaces = {
-            each: subprocess.Popen(["unshare", "--net", "cat"], stdin=subprocess.PIPE) for each in SITE_OF
+            each: subprocess.Popen(["unshare", "--net", "cat"], stdin=subprocess.PIPE) for each in self._site_of
         }
-        self._devices = {each: self._device(each) for each in [*SITE_OF, CLIENT]}
+        self._devices = {each: self._device(each) for each in [*self._site_of, CLIENT]}
         # When the slow line is free again, towards its site and away from it.
         self._free = {True: 0.0, False: 0.0}
         threading.Thread(target=self._carry, daemon=True).start()
@@ -86,13 +102,13 @@ class Network:
 
     def _arrival(self, sender: int, receiver: int, length: int) -> float | None:
         now = time.monotonic()
-        if CLIENT in (sender, receiver) or SITE_OF[sender] == SITE_OF[receiver]:
+        if CLIENT in (sender, receiver) or self._site_of[sender] == self._site_of[receiver]:
             return now
-        sites = "".join(sorted(SITE_OF[sender] + SITE_OF[receiver]))
+        sites = "".join(sorted(self._site_of[sender] + self._site_of[receiver]))
         if self.lost and self.lost in sites:
             return None
         if SLOW in sites:
-            is_inward = SITE_OF[receiver] == SLOW
+            is_inward = self._site_of[receiver] == SLOW
             if self._free[is_inward] - now > LONGEST_QUEUE_SECONDS:
                 return None
             now = self._free[is_inward] = max(now, self._free[is_inward]) + length / SLOW_BYTES_PER_SECOND
@@ -136,8 +152,8 @@ def is_whole() -> bool:
 
 
 class Cell:
-    def __init__(self, directory: Path) -> None:
-        self.network = Network()
+    def __init__(self, directory: Path, sites: dict[str, list[int]]) -> None:
+        self.network = Network(sites)
         self._directory = directory
         self._processes: dict[int, subprocess.Popen[bytes]] = {}
 
@@ -147,11 +163,15 @@ class Cell:
             members[each - 1]["priority"] = 1
         config = self._directory / f"cell-{replica}.yaml"
         config.write_text(json.dumps({"cell": "local", "security": {"mode": "open"}, "replicas": members}))
-        # Five replicas share this machine, so each saves the work of the optimizing compiler.
-        java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-jar", str(jar)]
-        options = ["--config", str(config), "--replica", str(replica), "--data", f"{self._directory}/data-{replica}"]
+        self.start_with(config, replica, jar)
+
+    def data(self, replica: int) -> Path:
+        return self._directory / f"data/replica-{replica}"
+
+    def start_with(self, config: Path, replica: int, jar: Path = SERVER) -> None:
+        options = ["--config", str(config), "--replica", str(replica), "--data", str(self.data(replica))]
         with (self._directory / f"log-{replica}").open("ab") as log:
-            command = [*self.network.inside(replica), *java, *options]
+            command = [*self.network.inside(replica), *JAVA, str(jar), *options]
             self._processes[replica] = subprocess.Popen(command, stdout=log, stderr=log)
 
     def restart_all(self, jar: Path, has_priorities: bool) -> None:
@@ -163,32 +183,50 @@ class Cell:
             self.start(replica, jar, has_priorities)
             wait(f"replica {replica}", partial(ask, replica, "/health/ready"))
 
+    def serve(self, file: str, replicas: list[int]) -> None:
+        for each in replicas:
+            self.start_with(self._directory / file, each)
+        await_ready(replicas)
+
+    def send(self, number: signal.Signals, replicas: list[int]) -> None:
+        for each in replicas:
+            self._processes[each].send_signal(number)
+
+    def kill(self, replicas: list[int]) -> None:
+        self.send(signal.SIGKILL, replicas)
+        for each in replicas:
+            self._processes[each].wait()
+
     def close(self) -> None:
-        for process in self._processes.values():
-            process.kill()
-            process.wait()
+        self.kill(list(self._processes))
+
+
+def await_ready(replicas: list[int]) -> None:
+    for each in replicas:
+        wait(f"replica {each}", partial(ask, each, "/health/ready"))
 
 
 def lockctl(*arguments: str) -> None:
     cell = ",".join(f"http://10.77.0.{each}:7301" for each in SITE_OF)
-    jar = ROOT / "lockservice-client/target/lockctl.jar"
-    subprocess.run(["java", "-jar", str(jar), "--cell", cell, *arguments], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run([*JAVA, str(LOCKCTL), "--cell", cell, *arguments], check=True, stdout=subprocess.DEVNULL)
 
 
 class Writers:
     """One client at each site, which keeps writing new files."""
 
-    def __init__(self) -> None:
+    def __init__(self, sites: dict[str, list[int]], directory: str = "written") -> None:
+        self._sites = sites
+        self._directory = directory
         self.acknowledged: list[tuple[str, str, float]] = []
         self._is_over = False
-        self._threads = [threading.Thread(target=self._write, args=[site], daemon=True) for site in SITES]
+        self._threads = [threading.Thread(target=self._write, args=[site], daemon=True) for site in sites]
         for each in self._threads:
             each.start()
 
     def _write(self, site: str) -> None:
         for number in itertools.takewhile(lambda _: not self._is_over, itertools.count()):
-            name = f"written/{site}{number}"
-            if write(SITES[site][0], name, name.encode()):
+            name = f"{self._directory}/{site}{number}"
+            if write(self._sites[site][0], name, name.encode()):
                 self.acknowledged.append((site, name, time.monotonic()))
             time.sleep(0.05)
 
@@ -196,14 +234,20 @@ class Writers:
         times = [since, *(at for of, _, at in self.acknowledged if of == site and at > since), time.monotonic()]
         return max(later - earlier for earlier, later in zip(times, times[1:]))
 
-    def check(self) -> None:
+    def stop(self) -> None:
         self._is_over = True
         for each in self._threads:
             each.join()
+
+    def missing_at(self, replica: int) -> list[str]:
+        return [name for _, name, _ in self.acknowledged if read(replica, name) != name.encode()]
+
+    def check(self, replicas: list[int]) -> None:
+        self.stop()
         wait("a write", partial(write, 1, "last"))
-        for replica in SITE_OF:
+        for replica in replicas:
             wait("the last write", partial(read, replica, "last"))
-            if missing := [name for _, name, _ in self.acknowledged if read(replica, name) != name.encode()]:
+            if missing := self.missing_at(replica):
                 sys.exit(f"failed: replica {replica} lacks the acknowledged writes {missing}")
         print(f"each replica has all {len(self.acknowledged)} acknowledged writes")
 
@@ -263,29 +307,202 @@ def await_preferred() -> None:
 
 
 def run(cell: Cell, earlier: Path | None) -> None:
-    jar = ROOT / "lockservice-server/target/lockservice-server.jar"
     for replica in SITE_OF:
-        cell.start(replica, earlier or jar, not earlier)
+        cell.start(replica, earlier or SERVER, not earlier)
     wait("a whole cell", is_whole)
-    writers = Writers()
+    writers = Writers(SITES)
     if earlier:
         lose_each_site(cell.network, writers)
-        cell.restart_all(jar, False)
+        cell.restart_all(SERVER, False)
         lockctl("upgrade", "finish")
         # An earlier release refuses the key.
-        cell.restart_all(jar, True)
+        cell.restart_all(SERVER, True)
         print("upgraded")
     await_preferred()
     time_calls()
     catch_up(cell.network)
     lose_each_site(cell.network, writers)
     await_preferred()
-    writers.check()
+    writers.check(list(SITE_OF))
+
+
+def require(is_true: object, what: str) -> None:
+    if not is_true:
+        sys.exit(f"failed: expected that {what}")
+
+
+class Runbook:
+    """The files and commands of the manual's page, with this network's addresses for its hosts."""
+
+    def __init__(self, directory: Path) -> None:
+        self._directory = directory
+        page = (ROOT / "docs/running/two-sites.md").read_text()
+        for replica, host in enumerate(["a1", "a2", "a3", "b1", "b2", "b3"], 1):
+            page = page.replace(f"{host}.example.com", f"10.77.0.{replica}")
+        for name, text in zip(["cell.yaml", "b.yaml"], re.findall(r"(?s)```yaml\n(.*?)```", page)):
+            (directory / name).write_text(text)
+        self._blocks = re.findall(r"(?s)```sh\n(.*?)```", page)
+
+    def run(self, word: str, **variables: str) -> str:
+        """Runs the block that has this word, and returns its output."""
+        (block,) = (each for each in self._blocks if word in each)
+        for name, jar in [("lockctl", LOCKCTL), ("lockservice-server", SERVER)]:
+            block = f'{name}() {{ {shlex.join([*JAVA, str(jar)])} "$@"; }}\n{block}'
+        variables.update(PATH=os.environ["PATH"], LOCKSERVICE_CELL="10.77.0.1:7301")
+        return subprocess.check_output(["bash", "-ec", block], cwd=self._directory, env=variables, text=True)
+
+
+class Holder:
+    """Holds a lock through one replica, and keeps renewing it."""
+
+    def __init__(self, replica: int) -> None:
+        lease = json.dumps({"leaseMs": LEASE_SECONDS * 1000}).encode()
+        self.grant = json.loads(ask(replica, "/v1/locks/ls/local/held", "PUT", lease) or "{}")
+        require(self.grant, "the lock is free")
+        threading.Thread(target=self._renew, args=[replica], daemon=True).start()
+
+    def _renew(self, replica: int) -> None:
+        while True:
+            ask(replica, self.grant["renew"], "POST")
+            time.sleep(1)
+
+    def holds_at(self, replica: int) -> bool:
+        question = json.dumps({"sequencer": self.grant["sequencer"]}).encode()
+        return bool(json.loads(ask(replica, "/v1/sequencers/check", "POST", question) or "{}")["valid"])
+
+
+def metric(replica: int, pattern: str) -> float:
+    """The sum of the series that begin with the pattern."""
+    text = (ask(replica, "/metrics") or b"").decode()
+    return sum(map(float, re.findall(rf"(?m)^lockservice_{pattern}.* (\S+)$", text)))
+
+
+def time_frozen_observers(cell: Cell, directory: Path) -> None:
+    """Writes to both cells in turn, so that other work on the machine slows them alike."""
+    members = [{"id": each, "host": f"10.77.0.{each}", "bus": 7401, "http": 7301} for each in CONTROL]
+    (directory / "control.yaml").write_text(
+        json.dumps({"cell": "local", "security": {"mode": "open"}, "replicas": members})
+    )
+    cell.serve("control.yaml", CONTROL)
+    leaders = [status(each[0])["leader"] for each in (VOTERS, CONTROL)]
+
+    def seconds_for(writes: int) -> list[float]:
+        rounds = [
+            [wait("a write", partial(write, each, "timed", bytes(1000))) for each in leaders] for _ in range(writes)
+        ]
+        return [sum(each) for each in zip(*rounds)]
+
+    # This warms the JVMs up.
+    seconds_for(300)
+    cell.send(signal.SIGSTOP, OBSERVERS[:2])
+    frozen, none = seconds_for(1500)
+    cell.send(signal.SIGCONT, OBSERVERS[:2])
+    cell.kill(CONTROL)
+    print(f"with two frozen observers, writes are {none / frozen:.2f} times as fast as with none")
+
+
+def bytes_for_watchers(count: int, seconds: float) -> tuple[float, float]:
+    """What the leader exchanges with an observer whose watchers connect and get ten changes, and how long that took."""
+    leader, observer = status()["leader"], OBSERVERS[0]
+    wait("the observer", partial(ask, observer, "/v1/files/ls/local/timed"))
+    exchanged = partial(metric, leader, f'bus_peer_(?:sent|received)_bytes_total.*peer="{observer}"')
+    before, began, streams = exchanged(), time.monotonic(), []
+    for _ in range(count):
+        connection = http.client.HTTPConnection(f"10.77.0.{observer}", 7301, timeout=60)
+        connection.request("GET", "/v1/events?name=/ls/local/timed")
+        streams.append((connection, connection.getresponse()))
+    for _ in range(10):
+        require(write(leader, "timed"), "the cell writes")
+        for _, stream in streams:
+            require(b"event: content-changed\n" in iter(stream.readline, b""), "each watcher gets each change")
+    # Heartbeats count too, so both measurements must last equally long.
+    time.sleep(max(0, began + seconds - time.monotonic()))
+    result = exchanged() - before, time.monotonic() - began
+    for connection, _ in streams:
+        connection.close()
+    return result
+
+
+def move(runbook: Runbook, holder: Holder) -> None:
+    writers, began = Writers(TWO_SITES), time.monotonic()
+    runbook.run("promote")
+    pause = max(writers.longest_pause(site, began) for site in TWO_SITES)
+    print(f"planned move: {time.monotonic() - began:.0f} s; writes paused {pause:.1f} s at most")
+    writers.check(VOTERS + OBSERVERS)
+    require([each["id"] for each in status()["replicas"] if each["role"] == "observer"] == VOTERS, "site A observes")
+    require(holder.holds_at(4), "the lock outlasts the move")
+    for change in [*(f"{each}/promote" for each in VOTERS), *(f"{each}/demote" for each in OBSERVERS)]:
+        wait("the move back", partial(ask, 1, f"/v1/cell/replicas/{change}", "POST"))
+    await_ready(VOTERS + OBSERVERS)
+
+
+def lose_the_voters(cell: Cell, runbook: Runbook, holder: Holder) -> None:
+    writers = Writers(TWO_SITES, "doomed")
+    wait("some writes", lambda: len(writers.acknowledged) >= 50)
+    require(holder.holds_at(4), "the lock is held")
+    # Site A goes on writing until it is fenced off.
+    cell.network.lost, cut = "A", time.monotonic()
+    time.sleep(1)
+    cell.kill(VOTERS)
+    fenced = time.monotonic()
+    found = re.findall(r"(?i)Revision: (\d+)\n.*Replica: (\d+)\n.*Age-Ms: (\d+)", runbook.run("curl"))
+    _, best, age_ms = max(tuple(map(int, each)) for each in found)
+    print(f"observer {best} has been cut off for {time.monotonic() - cut:.1f} s, and says {age_ms / 1000:.1f} s")
+    runbook.run("backup", BEST=f"10.77.0.{best}")
+    cell.kill(OBSERVERS)
+    writers.stop()
+    for each in OBSERVERS:
+        cell.data(each).rename(f"{cell.data(each)}.old")
+    print(*re.findall("This state .*", runbook.run("restore")))
+    time.sleep(max(0, fenced + LEASE_SECONDS - time.monotonic()))
+    cell.serve("b.yaml", OBSERVERS)
+    wait("a whole cell", lambda: status(4).get("faultTolerance") == 1)
+    print(f"disaster: a new cell {time.monotonic() - fenced:.0f} s after the fence, with a lease of {LEASE_SECONDS} s")
+    runbook.run("status")
+    lost = writers.missing_at(4)
+    early = sum(name in lost and at < cut for _, name, at in writers.acknowledged)
+    print(f"lost {len(lost)} of {len(writers.acknowledged)} acknowledged writes, {early} of them from before the cut")
+    require(not holder.holds_at(4), "the old lock has ended")
+    require(Holder(4).grant["token"] > holder.grant["token"], "tokens grow")
+
+
+def return_with_old_data(cell: Cell) -> None:
+    cell.network.lost = None
+    cell.serve("cell.yaml", VOTERS)
+    require(write(1, "old") and write(4, "new"), "both cells write")
+    for each in OBSERVERS:
+        wait(f"a stranger at replica {each}", partial(metric, each, "bus_stranger_heard"))
+    for replicas, own, other in [(VOTERS, "old", "new"), (OBSERVERS, "new", "old")]:
+        for each in replicas:
+            wait("the write of its own cell", partial(read, each, own))
+            require(not read(each, other), f"replica {each} has nothing from the {other} cell")
+        heard = [each["id"] for each in status(replicas[0])["replicas"] if each["chosenSlot"] is not None]
+        require(heard == replicas, f"the {own} leader hears only its own site")
+    require(status(1)["id"] != status(4)["id"], "the new cell has a new id")
+    print("the old site has returned, and neither cell takes the other's messages")
+
+
+def drill(cell: Cell, directory: Path) -> None:
+    _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    runbook = Runbook(directory)
+    cell.serve("cell.yaml", VOTERS + OBSERVERS[:2])
+    time_frozen_observers(cell, directory)
+    cell.serve("cell.yaml", OBSERVERS[2:])
+    many, seconds = bytes_for_watchers(1000, 3)
+    one, _ = bytes_for_watchers(1, seconds)
+    print(f"1,000 watchers at an observer cost the leader {many / one:.2f} times the {one:.0f} bytes of one")
+    holder = Holder(1)
+    move(runbook, holder)
+    lose_the_voters(cell, runbook, holder)
+    return_with_old_data(cell)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--upgrade-from", type=Path, metavar="JAR", help="begin with this server, and upgrade it")
+    modes = parser.add_mutually_exclusive_group()
+    modes.add_argument("--two-sites", action="store_true", help="drill a planned move and a disaster")
+    modes.add_argument("--upgrade-from", type=Path, metavar="JAR", help="begin with this server, and upgrade it")
     parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
     if os.geteuid() != 0:
@@ -293,9 +510,12 @@ def main() -> None:
     if not options.inside:
         os.execvp("unshare", ["unshare", "--net", sys.executable, "-u", *sys.argv, "--inside"])
     with tempfile.TemporaryDirectory() as directory:
-        cell = Cell(Path(directory))
+        cell = Cell(Path(directory), TWO_SITES if options.two_sites else SITES)
         try:
-            run(cell, options.upgrade_from)
+            if options.two_sites:
+                drill(cell, Path(directory))
+            else:
+                run(cell, options.upgrade_from)
         finally:
             cell.close()
 
