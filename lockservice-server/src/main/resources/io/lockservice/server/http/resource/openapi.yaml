@@ -1751,7 +1751,12 @@ paths:
 
   /v1/cell/replicas/{id}/promote:
     parameters:
-      - $ref: '#/components/parameters/ReplicaId'
+      - name: id
+        in: path
+        required: true
+        description: the id of an observer. For a voter, the request succeeds and changes nothing
+        schema: {type: integer, minimum: 1, maximum: 255}
+        example: 1
       - $ref: '#/components/parameters/Timeout'
     post:
       operationId: promoteReplica
