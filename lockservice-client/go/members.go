@@ -36,9 +36,9 @@ type members struct {
 }
 
 type memberList struct {
-	Tag       string
-	Observers int
-	Replicas  []struct {
+	Tag           string
+	ObserverCount int
+	Replicas      []struct {
 		Host string
 		HTTP int
 	}
@@ -82,7 +82,7 @@ func (m *members) follow() {
 		switch r = first; {
 		case err == nil:
 			m.update(list)
-			if list.Observers > 0 {
+			if list.ObserverCount > 0 {
 				m.goBack()
 			}
 			r.Path += fmt.Sprintf("?known=%s&waitMs=%d", escape(list.Tag), membersPoll.Milliseconds())

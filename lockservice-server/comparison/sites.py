@@ -429,7 +429,7 @@ def move(runbook: Runbook, holder: Holder) -> None:
     pause = max(writers.longest_pause(site, began) for site in TWO_SITES)
     print(f"planned move: {time.monotonic() - began:.0f} s; writes paused {pause:.1f} s at most")
     writers.check(VOTERS + OBSERVERS)
-    require([each["id"] for each in status()["replicas"] if each["role"] == "observer"] == VOTERS, "site A observes")
+    require([each["id"] for each in status()["observers"]] == VOTERS, "site A observes")
     require(holder.holds_at(4), "the lock outlasts the move")
     for change in [*(f"{each}/promote" for each in VOTERS), *(f"{each}/demote" for each in OBSERVERS)]:
         wait("the move back", partial(ask, 1, f"/v1/cell/replicas/{change}", "POST"))
@@ -476,7 +476,8 @@ def return_with_old_data(cell: Cell) -> None:
         for each in replicas:
             wait("the write of its own cell", partial(read, each, own))
             require(not read(each, other), f"replica {each} has nothing from the {other} cell")
-        heard = [each["id"] for each in status(replicas[0])["replicas"] if each["chosenSlot"] is not None]
+        cell = status(replicas[0])
+        heard = [each["id"] for each in cell["replicas"] + cell.get("observers", []) if each["chosenSlot"] is not None]
         require(heard == replicas, f"the {own} leader hears only its own site")
     require(status(1)["id"] != status(4)["id"], "the new cell has a new id")
     print("the old site has returned, and neither cell takes the other's messages")

@@ -24,7 +24,7 @@ async function discover(cell, owner) {
         try {
             const { json } = await cell.request('GET', `/v1/cell/replicas${query}`, { ...timing, isBackground: true });
             cell.members.update(json.replicas);
-            if (json.observers) await goBack(cell);
+            if (json.observerCount) await goBack(cell);
             query = `?known=${encodeURIComponent(json.tag)}&waitMs=${POLL_MS}`;
             pauseMs = 100;
         } catch (error) {

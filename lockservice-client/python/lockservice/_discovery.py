@@ -59,7 +59,7 @@ class Discovery:
             try:
                 page = cell.request("GET", f"/v1/cell/replicas{query}", None, None, timing, self._is_over).json()
                 cell.replicas.members.update(page["replicas"])
-                if page.get("observers"):
+                if page.get("observerCount"):
                     self._go_back()
                 query, seconds = f"?known={quote(page['tag'])}&waitMs={_POLL_SECONDS * 1000}", 0.1
             except (Error, ValueError, KeyError) as error:

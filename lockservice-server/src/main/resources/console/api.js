@@ -92,7 +92,7 @@ export const getPart = (path, part, signal) => get(`${path}${path.includes('?') 
 export async function getCell(signal) {
     const cell = await getNewest('v1/cell', signal);
     isLeaderless = Boolean(cell.isStale);
-    return cell;
+    return {...cell, replicas: [...cell.replicas, ...cell.observers ?? []]};
 }
 
 /** Returns the reply of a resource whose content can be of any type. A refused health check is an answer too. */

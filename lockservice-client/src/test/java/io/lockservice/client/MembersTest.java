@@ -15,6 +15,7 @@ import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,10 +125,11 @@ class MembersTest {
         Address listed = Address.parse(B);
         network.editRepliesTo("/cell", (call, reply) -> {
             if (reply.containsKey("tag")) {
-                reply.put("observers", 2)
+                reply.put("observerCount", 2)
                         .put("observer", !call.address().toString().equals(A));
             } else {
-                reply.getJsonArray("replicas")
+                reply.put("observers", new JsonArray())
+                        .getJsonArray("observers")
                         .add(JsonObject.of("id", 2, "host", listed.host(), "http", listed.port(), "role", "observer"));
             }
         });

@@ -9,6 +9,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The routes about the cell as a whole, and about the replica that answers. */
 public final class CellApi {
@@ -38,7 +39,61 @@ public final class CellApi {
             List<Replica> replicas,
             long sessions,
             long nodes,
-            long locks) {}
+            long locks,
+            List<Replica> observers) {
+        /** Stays because it was released. */
+        public Cell(
+                String cell,
+                long epoch,
+                long revision,
+                @Nullable Integer leader,
+                int replica,
+                String version,
+                boolean open,
+                @Nullable Boolean identities,
+                @Nullable Boolean strictAcls,
+                @Nullable Boolean closed,
+                @Nullable Integer faultTolerance,
+                @Nullable Integer level,
+                @Nullable Integer oldestVersion,
+                String heldBack,
+                @Nullable Integer maxBodyBytes,
+                @Nullable Integer maxContentBytes,
+                long uncheckedInstances,
+                List<Replica> replicas,
+                long sessions,
+                long nodes,
+                long locks) {
+            this(
+                    cell,
+                    epoch,
+                    revision,
+                    leader,
+                    replica,
+                    version,
+                    open,
+                    identities,
+                    strictAcls,
+                    closed,
+                    faultTolerance,
+                    level,
+                    oldestVersion,
+                    heldBack,
+                    maxBodyBytes,
+                    maxContentBytes,
+                    uncheckedInstances,
+                    replicas,
+                    sessions,
+                    nodes,
+                    locks,
+                    List.of());
+        }
+
+        /** The replicas and the observers. */
+        public List<Replica> members() {
+            return Stream.concat(replicas.stream(), observers.stream()).toList();
+        }
+    }
 
     /** Only the leader knows the values that may be null. */
     public record Replica(
@@ -105,11 +160,11 @@ public final class CellApi {
     public record Link(int replica, boolean heard, @Nullable Integer roundTripMs) {}
 
     /**
-     * {@code tag} changes with the members. {@code replicas} lacks the observers, and {@code observers} is their number. {@code observer}
+     * {@code tag} changes with the members. {@code replicas} lacks the observers, and {@code observerCount} is their number. {@code observer}
      * says whether the replica that was asked is one.
      */
     public record Members(
-            String tag, @Nullable Integer leader, List<Member> replicas, int observers, boolean observer) {
+            String tag, @Nullable Integer leader, List<Member> replicas, int observerCount, boolean observer) {
         /** Stays because it was released. */
         public Members(String tag, @Nullable Integer leader, List<Member> replicas) {
             this(tag, leader, replicas, 0, false);

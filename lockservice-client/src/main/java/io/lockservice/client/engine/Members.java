@@ -169,7 +169,7 @@ final class Members {
 
     /** Moves to the first address of {@code rest} that serves. {@code reply} has just come from {@code here}. */
     private void returnTo(Iterator<Address> rest, Address here, CellApi.Members reply) {
-        Address first = reply.observers() > 0 && rest.hasNext() ? rest.next() : null;
+        Address first = reply.observerCount() > 0 && rest.hasNext() ? rest.next() : null;
         // One voter is as good as another, and a move costs connections.
         if (first == null || (members.contains(first) && members.contains(here))) {
             settle(false);
@@ -208,13 +208,13 @@ final class Members {
         return Records.read(response.json(), CellApi.Members.class);
     }
 
-    /** Reads the status of the cell, or the list of the replicas, which has some of its fields. Only the status names observers. */
+    /** Reads the status of the cell, or the list of the replicas, which has some of its fields. */
     private void learn(Response response, boolean followsLeader) {
-        CellApi.Cell reply = Records.read(response.json(), CellApi.Cell.class);
+        CellApi.Members reply = read(response);
         Map<Integer, Address> byId = new HashMap<>();
         Set<Address> all = new LinkedHashSet<>();
-        for (CellApi.Replica each : reply.replicas()) {
-            Address address = each.http() > 0 && !each.observes() ? translated(reported(each)) : null;
+        for (CellApi.Member each : reply.replicas()) {
+            Address address = each.http() > 0 ? translated(reported(each)) : null;
             if (address != null) {
                 byId.put(each.id(), address);
                 all.add(address);
@@ -247,7 +247,7 @@ final class Members {
     }
 
     /** All replicas have TLS or none, but their list does not tell. */
-    private Address reported(CellApi.Replica member) {
+    private Address reported(CellApi.Member member) {
         List<Address> configured = settings.addresses();
         Address secure = new Address(member.host(), member.http(), true);
         Address plain = new Address(member.host(), member.http(), false);

@@ -199,13 +199,26 @@ final class FileContractTest extends ContractTest {
         JsonObject created = send("PUT", target, "1", as(creator)).json();
         assertEquals(true, created.getBoolean("ephemeral"));
         assertEquals(creator, created.getString("owner"));
-        JsonObject written = send("PUT", target, "2", as(writer)).json();
+        JsonObject written = send("PUT", file(file), "2", as(writer)).json();
         assertEquals(creator, written.getString("owner"), "who writes has not opened it");
 
         send("DELETE", session(writer), "");
         assertEquals("2", get(file(file)).text());
         send("DELETE", session(creator), "");
         assertEquals("404 no-such-node", get(file(file)).outcome());
+    }
+
+    @Test
+    void anEphemeralWriteTakesTheFileOver() {
+        String file = file(unique("member"));
+        String before = open();
+        String restarted = open();
+        send("PUT", file + "?ephemeral=true", "1", as(before));
+        send("PUT", file + "?ephemeral=true", "2", as(restarted));
+        send("DELETE", session(before), "");
+        assertEquals("2", get(file).text());
+        send("DELETE", session(restarted), "");
+        assertEquals("404 no-such-node", get(file).outcome());
     }
 
     @Test

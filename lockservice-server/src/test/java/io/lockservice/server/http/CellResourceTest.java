@@ -245,11 +245,11 @@ final class CellResourceTest extends ResourceTest {
     void theListOnlyCountsAnObserverUntilItsPromotion() {
         JsonObject before = listOfReplicaThatIs("observer");
         assertEquals(0, before.getJsonArray("replicas").size());
-        assertEquals("1 true", before.getInteger("observers") + " " + before.getBoolean("observer"));
+        assertEquals("1 true", before.getInteger("observerCount") + " " + before.getBoolean("observer"));
 
         JsonObject after = listOfReplicaThatIs("follower");
         assertEquals(1, after.getJsonArray("replicas").size());
-        assertEquals("0 false", after.getInteger("observers") + " " + after.getBoolean("observer"));
+        assertEquals("0 false", after.getInteger("observerCount") + " " + after.getBoolean("observer"));
         assertNotEquals(before.getString("tag"), after.getString("tag"));
     }
 

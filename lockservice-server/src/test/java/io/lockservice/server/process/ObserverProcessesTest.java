@@ -67,11 +67,16 @@ final class ObserverProcessesTest {
         awaitObserver(2);
         await(2, STALE, "kept");
 
+        assertEquals(
+                1,
+                cell.awaitCell(status -> status.has("observers"))
+                        .get("replicas")
+                        .size());
         assertEquals(202, send(1, "DELETE", "/v1/cell/replicas/2", "").statusCode());
         assertEnds(2, 0);
         cell.start(2);
         assertEnds(2, 0);
-        cell.awaitCell(status -> status.get("replicas").size() == 1);
+        cell.awaitCell(status -> !status.has("observers"));
     }
 
     private void servesEachPort() throws Exception {
@@ -129,7 +134,7 @@ final class ObserverProcessesTest {
         cell.start(3);
         await(3, "/health/ready", "finished its upgrade");
         await(1, "/v1/cell", "upgrade finish");
-        assertEquals(1, cell.awaitCell(any -> true).get("replicas").size());
+        assertEquals(0, cell.awaitCell(any -> true).path("observers").size());
         assertEquals(202, send(1, "POST", "/v1/cell/upgrade/finish", "").statusCode());
         awaitObserver(3);
 

@@ -40,7 +40,7 @@ public final class CheckCommand extends CellCommand {
     protected int run(LockServiceClient client) throws InterruptedException {
         CellGuards guards = CellGuards.of(shell(), client).needed("check its ACLs");
         AclApi.Check first = shell().call(client, AclApi.checkAcls());
-        AllReplicas all = AllReplicas.ask(shell(), guards.status().replicas(), first);
+        AllReplicas all = AllReplicas.ask(shell(), guards.status().members(), first);
         AclApi.Check check = Records.read(joined(first, all), AclApi.Check.class);
         shell().print(check.json(), () -> print(guards, check, all));
         return check.warnings().isEmpty() ? ExitStatus.DONE : WARNINGS;

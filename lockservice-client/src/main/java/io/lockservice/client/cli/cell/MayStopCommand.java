@@ -125,7 +125,7 @@ public final class MayStopCommand extends CellCommand {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
             long passedMs = nowMs(client) - sinceMs;
             List<CellApi.Replica> members =
-                    shell().call(client, CellApi.getCell()).replicas();
+                    shell().call(client, CellApi.getCell()).members();
             if (members.stream()
                     .map(MayStopCommand::state)
                     .noneMatch(each -> !each.observes() && each.reachable() && each.lastHeardMs() > passedMs)) {

@@ -28,7 +28,7 @@ public final class MembersCommand {
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
             List<CellApi.Replica> replicas =
-                    shell().call(client, CellApi.getCell()).replicas();
+                    shell().call(client, CellApi.getCell()).members();
             shell().print(
                             Shell.listed("replicas", replicas, CellApi.Replica::json),
                             () -> Replicas.print(console(), replicas));

@@ -73,7 +73,7 @@ final class ReplicaViews {
                 return;
             }
             views.put(view.value().replica(), view);
-            for (CellApi.Replica each : view.value().replicas()) {
+            for (CellApi.Replica each : view.value().members()) {
                 members.putIfAbsent(each.id(), new Address(each.host(), each.http(), asked.tls()));
             }
         } catch (LockServiceException failure) {
@@ -120,7 +120,7 @@ final class ReplicaViews {
         return views.values().stream()
                 .map(Raw::value)
                 .max(Comparator.comparingLong(CellApi.Cell::revision))
-                .map(view -> Replicas.observersAmong(view.replicas()))
+                .map(view -> Replicas.observersAmong(view.members()))
                 .orElse(Set.of());
     }
 
@@ -128,12 +128,12 @@ final class ReplicaViews {
     private List<CellApi.Replica> ownEntries() {
         return views.values().stream()
                 .map(Raw::value)
-                .flatMap(view -> view.replicas().stream().filter(each -> each.id() == view.replica()))
+                .flatMap(view -> view.members().stream().filter(each -> each.id() == view.replica()))
                 .toList();
     }
 
     private static String heard(CellApi.Cell view) {
-        return view.replicas().stream()
+        return view.members().stream()
                 .filter(peer -> peer.id() != view.replica())
                 .map(peer -> peer.id() + ": "
                         + (peer.lastHeardMs() == null ? "unknown" : Durations.text(peer.lastHeardMs()) + " ago"))

@@ -89,7 +89,7 @@ public final class StatusCommand extends CellCommand {
         }
         line("leader", cell.leader() == null ? "none" : "replica " + cell.leader());
         line("may fail", tolerance.equals("0") ? console().warning("no more") : tolerance + " more");
-        cell.replicas().stream().filter(CellApi.Replica::observes).forEach(each -> line("observer", lag(each)));
+        cell.observers().forEach(each -> line("observer", lag(each)));
         line(
                 "state",
                 "revision " + cell.revision() + ", epoch " + cell.epoch() + ", " + cell.nodes() + " nodes, "
@@ -105,8 +105,8 @@ public final class StatusCommand extends CellCommand {
                     "strict ACLs are off, so any principal may be able to change ACLs."
                             + " Read `lockctl acl check`, then run `lockctl acl strict`");
         }
-        cell.replicas().forEach(each -> warn("refused", each.refusal()));
-        cell.replicas().forEach(each -> warn("disk", each.diskLow() ? "nearly full at replica " + each.id() : ""));
+        cell.members().forEach(each -> warn("refused", each.refusal()));
+        cell.members().forEach(each -> warn("disk", each.diskLow() ? "nearly full at replica " + each.id() : ""));
         long unchecked = cell.uncheckedInstances();
         if (unchecked > 0) {
             warn(
@@ -115,8 +115,8 @@ public final class StatusCommand extends CellCommand {
                             + ", so a status may be wrong. `lockctl services SERVICE ID` says why");
         }
         console().line("");
-        Replicas.print(console(), cell.replicas());
-        Replicas.printHealth(console(), cell.replicas(), Replicas.observersAmong(cell.replicas()));
+        Replicas.print(console(), cell.members());
+        Replicas.printHealth(console(), cell.members(), Replicas.observersAmong(cell.replicas()));
     }
 
     private static String lag(CellApi.Replica observer) {

@@ -40,7 +40,7 @@ public final class UpgradeCommand {
                     .json();
             // Replicas of version 7 report success although another member runs a newer one.
             CellApi.Cell cell = shell().call(client, CellApi.getCell());
-            for (CellApi.Replica each : cell.replicas()) {
+            for (CellApi.Replica each : cell.members()) {
                 if (each.version() != null && each.version() > Objects.requireNonNullElse(cell.oldestVersion(), 0)) {
                     throw CommandFailure.refused(
                             ProblemCode.REPLICA_TOO_OLD.label(),

@@ -3348,7 +3348,7 @@ components:
               id: {type: integer}
               host: {type: string}
               http: {type: integer, description: the port for clients}
-        observers: {type: integer, description: the number of observers in the cell}
+        observerCount: {type: integer, description: the number of observers in the cell}
         observer: {type: boolean, description: the replica that got this request is an observer}
     Cell:
       type: object
@@ -3387,7 +3387,8 @@ components:
         maxBodyBytes: {type: integer, description: the largest JSON body that the replica accepts}
         uncheckedInstances: {type: integer, description: the instances whose check no replica can run}
         maxContentBytes: {type: integer, description: the largest content of a file that the replica accepts. A znode can always have 1 MiB}
-        replicas: {type: array, items: {$ref: '#/components/schemas/Replica'}}
+        replicas: {type: array, items: {$ref: '#/components/schemas/Replica'}, description: the voters and learners}
+        observers: {type: array, items: {$ref: '#/components/schemas/Replica'}, description: missing if the cell has none}
         sessions: {type: integer}
         nodes: {type: integer}
         locks: {type: integer}

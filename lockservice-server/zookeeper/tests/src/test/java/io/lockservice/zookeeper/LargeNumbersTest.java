@@ -26,7 +26,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -159,7 +158,7 @@ class LargeNumbersTest {
         try (Browser browser = new Browser(directory);
                 Hold hold = java.lock(LOCK)) {
             browser.open(url());
-            browser.go("locks" + hold.name(), String.format(Locale.ROOT, "%,d", nextToken));
+            browser.go("locks" + hold.name(), Long.toString(nextToken));
             browser.go("events", "config/color");
             browser.go("history/ls/test/config/color", "History");
             browser.button("Go back to this version");

@@ -69,11 +69,22 @@ public record CellResource(
         JsonText.known(json, "level", level == null ? -1 : level.level());
         JsonText.known(json, "oldestVersion", level == null ? -1 : level.oldestVersion());
         json.writeStringField("heldBack", level == null ? null : nullIfEmpty(level.heldBack()));
-        JsonText.objects(json, "replicas", state.replicas(), (each, replica) -> {
+        JsonText.Each<Reply.ReplicaState> member = (each, replica) -> {
             replica(each, replica, answer);
             version(each, replica.id(), level == null ? List.of() : level.members());
             health(each, replica.id(), answer, state.health() == null ? List.of() : state.health());
-        });
+        };
+        // Released programs take each of the replicas for a voter unless it is a learner, and may send it their calls.
+        JsonText.objects(
+                json,
+                "replicas",
+                state.replicas().stream().filter(each -> !each.observes()).toList(),
+                member);
+        List<Reply.ReplicaState> observers =
+                state.replicas().stream().filter(Reply.ReplicaState::observes).toList();
+        if (!observers.isEmpty()) {
+            JsonText.objects(json, "observers", observers, member);
+        }
         json.writeNumberField("sessions", state.sessions());
         json.writeNumberField("nodes", state.nodes());
         json.writeNumberField("locks", state.locks());

@@ -74,7 +74,7 @@ public final class MemberList {
             json.writeStringField("tag", tag(replicas));
             CellResource.leader(json, answer);
             JsonText.objects(json, "replicas", listed, CellResource::address);
-            json.writeNumberField("observers", replicas.size() - listed.size());
+            json.writeNumberField("observerCount", replicas.size() - listed.size());
             json.writeBooleanField("observer", exchange.events().isObserver());
         });
     }
