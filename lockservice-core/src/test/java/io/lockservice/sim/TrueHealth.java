@@ -110,7 +110,9 @@ final class TrueHealth {
                 stopped.add(left.remove(random.nextInt(left.size())));
             }
             marks.hit("tolerance " + cell.faultTolerance() + " tried");
-        } else if (new Spares(cell).riskOfStopping(asked.id()).isEmpty() && !isMostlyLow(cell)) {
+        } else if (new Spares(cell).riskOfStopping(asked.id()).isEmpty()
+                && !isMostlyLow(cell)
+                && !hasStalled(cell, asked)) {
             stopped.add(asked);
             marks.hit("stop allowed");
         } else {
@@ -125,6 +127,12 @@ final class TrueHealth {
                     stopped.stream().map(Host::id).toList(),
                     cell);
         }
+    }
+
+    /** An observer may stop even if the cell cannot write with it either. */
+    private static boolean hasStalled(Reply.CellState cell, Host asked) {
+        return cell.replicas().stream().anyMatch(each -> each.id() == asked.id() && each.observes())
+                && !new Spares(cell).hasRoomyMajority();
     }
 
     /** A cell that needs a nearly full disk refuses new files with or without the stop. */

@@ -12,6 +12,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
+import io.lockservice.request.ImplicitSession;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
 import java.util.HashMap;
@@ -149,6 +150,10 @@ final class NoGrowthWithoutRoom implements Observer {
         Call call = Call.of(client.requestId());
         ClientCall.Idempotency key = client.call().idempotency();
         boolean again = !proposed.add(call) || (key != null && !proposedKeys.add(key.key()));
+        // The key of an implicit session is in its id.
+        again |= client.call().request() instanceof Request.OpenSession open
+                && ImplicitSession.is(open.session())
+                && !proposedKeys.add(ImplicitSession.prefixOf(open.session()));
         Violation.unless(
                 over || again || process.cameWithRoom.contains(call) || !process.cameWithout.contains(call),
                 NoGrowthWithoutRoom.class,
