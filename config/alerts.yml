@@ -30,8 +30,10 @@ groups:
           runbook_url: docs/running/troubleshooting.md#no-replica-may-fail
 
       - alert: LockserviceReplicaDown
-        # A replica that is down cannot tell its role, so this takes the last one.
-        expr: up{job=~"lockservice.*"} < 1 unless on (job, instance) last_over_time(lockservice_replica_observer[7d]) == 1
+        # A replica that is down cannot tell its role, so this takes the last one. A voter may have the address of a former observer.
+        expr: >-
+          up{job=~"lockservice.*"} < 1
+            unless on (job, instance) min by (job, instance) (last_over_time(lockservice_replica_observer[7d])) == 1
         for: 1m
         labels: {severity: critical}
         annotations:

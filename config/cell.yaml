@@ -294,7 +294,7 @@ digest:
 # What a replica does when its disk fills up.
 disk:
   # [16777216 to 1099511627776] A disk counts as nearly full if its free space is less than this plus the size of the newest
-  # checkpoint. Unless a majority of the replicas has enough space, the cell refuses requests that make its state larger: see
+  # checkpoint. Unless a majority of the voters has enough space, the cell refuses requests that make its state larger: see
   # "Disk full" in docs/running/troubleshooting.md. Twice journal.segmentBytes is a good value. A disk also counts as nearly full if
   # the reserve cannot be written.
   lowBytes: 134217728

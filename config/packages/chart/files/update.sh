@@ -89,7 +89,9 @@ for name in $SETS; do
         api "$pods/${each%/*}" -X DELETE -d "$(only "$each")" --fail -o /dev/null
     done
 
+    changed=$(date +%s)
     while true; do
+        before=$said
         if ! look; then
             :
         elif [ -n "$broken" ] && [ "$down" = "${broken%/*}" ]; then
@@ -102,6 +104,12 @@ for name in $SETS; do
             evict_a_spare
         else
             break
+        fi
+        [ "$said" = "$before" ] || changed=$(date +%s)
+        # A far site that is down must not fail the update, whose rollback would restart the voters again.
+        if [ "$name" != "${SETS%% *}" ] && [ $(($(date +%s) - changed)) -ge 120 ]; then
+            say "the voters are up to date, but the observers are not: $said. Repeat the update when they run"
+            exit 0
         fi
         sleep 1
     done

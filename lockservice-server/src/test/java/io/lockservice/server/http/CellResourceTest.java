@@ -253,6 +253,14 @@ final class CellResourceTest extends ResourceTest {
         assertNotEquals(before.getString("tag"), after.getString("tag"));
     }
 
+    @Test
+    void anObserverThatIsBehindSendsClientsElsewhere() {
+        Reply.CellState cell = new Reply.CellState(List.of(), 0, 0, 0, 0);
+        replica.status(() -> new ReplicaStatus("observer", 2, false, "behind", 1, 1, 1, 1, cell));
+        replica.answer(call -> cell);
+        assertEquals(503, server.get("/v1/cell/replicas").status());
+    }
+
     private JsonObject listOfReplicaThatIs(String role) {
         Reply.CellState cell = new Reply.CellState(
                 List.of(new Reply.ReplicaState(1, "one", 7301, 0, role, true, 1, 1, 0, 0)), 0, 0, 0, 0);

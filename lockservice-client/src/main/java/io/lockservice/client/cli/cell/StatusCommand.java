@@ -116,7 +116,7 @@ public final class StatusCommand extends CellCommand {
         }
         console().line("");
         Replicas.print(console(), cell.members());
-        Replicas.printHealth(console(), cell.members(), Replicas.observersAmong(cell.replicas()));
+        Replicas.printHealth(console(), cell.members(), Replicas.observersAmong(cell.members()));
     }
 
     private static String lag(CellApi.Replica observer) {

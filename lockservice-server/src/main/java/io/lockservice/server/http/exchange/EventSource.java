@@ -160,6 +160,12 @@ public final class EventSource {
         return server.replica().status().role().equals("observer");
     }
 
+    /** Whether this replica is not ready, and its state may be older than {@code ms}. */
+    public boolean isBehind(long ms) {
+        var status = server.replica().status();
+        return !status.ready() && (status.stateAgeMs() < 0 || status.stateAgeMs() > ms);
+    }
+
     /** How long the client waits for a reply, in milliseconds. */
     public long timeoutMs() {
         return headers.timeoutMs();

@@ -1,6 +1,8 @@
 package io.lockservice.server.http.resource.cell;
 
 import io.lockservice.api.Answer;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
@@ -27,6 +29,9 @@ public final class MemberList {
 
     /** A change of members has no event, so one timer looks for all waiting requests. */
     private static final long LOOK_MS = 250;
+
+    /** Clients use the first of their addresses that answers here, so an observer that is further behind refuses. */
+    private static final long BEHIND_MS = 5_000;
 
     private final Set<Wait> waits = new LinkedHashSet<>();
     private boolean isLooking;
@@ -58,6 +63,10 @@ public final class MemberList {
     }
 
     private static void reply(Exchange exchange, EventSource source) {
+        if (source.isObserver() && source.isBehind(BEHIND_MS)) {
+            throw new ProblemException(
+                    ProblemCode.NO_LEADER, "this observer is cut off or far behind; ask another replica");
+        }
         source.confirm(
                 new Request.GetCell(),
                 Input.Called.LINEARIZABLE,
