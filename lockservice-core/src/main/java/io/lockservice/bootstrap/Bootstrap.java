@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Bootstrap {
     private static final long HERE_EVERY_NANOS = 1_000_000_000;
 
-    /** How long a new cell waits for its observers. They may have become the voters of a cell, whose leader then reaches this replica. */
-    private static final long AWAIT_OBSERVERS_NANOS = 5_000_000_000L;
+    /** How long a new cell waits for a silent observer, which may have the data of a cell, or may have become its voter. */
+    private static final long AWAIT_OBSERVERS_NANOS = 10_000_000_000L;
 
     private final Configuration listed;
     private final int self;
@@ -197,9 +197,16 @@ public final class Bootstrap {
     /** The replicas on the list that have not yet replied that they know no cell. */
     private List<Integer> awaited() {
         return listed.ids().stream()
-                .filter(id ->
-                        id != self && (listed.isVoter(id) ? !blank.containsKey(id) : awaitedObservers.contains(id)))
+                .filter(id -> id != self
+                        && (listed.isVoter(id)
+                                ? !blank.containsKey(id)
+                                : awaitedObservers.contains(id) || hasLastCopy(id)))
                 .toList();
+    }
+
+    /** If all voters have lost their disks, an empty cell would grant the old one's locks and tokens again. */
+    private boolean hasLastCopy(int observer) {
+        return backup == null && host.hasCell(observer);
     }
 
     private void found() {
@@ -246,6 +253,12 @@ public final class Bootstrap {
         }
         if (!isBlank()) {
             return "this replica does not know the members of its cell yet; any member can tell it";
+        }
+        List<Integer> copies = listed.ids().stream().filter(this::hasLastCopy).toList();
+        if (!copies.isEmpty()) {
+            return "the observers " + copies
+                    + " have the data of a cell, so no empty one is bootstrapped. If all voters have lost theirs, restore"
+                    + " from an observer: see docs/running/two-sites.md";
         }
         if (!isBootstrapper()) {
             return "this replica is in no cell yet; it joins an existing cell, or replica "

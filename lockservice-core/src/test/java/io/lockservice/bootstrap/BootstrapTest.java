@@ -90,6 +90,11 @@ class BootstrapTest {
         }
 
         @Override
+        public boolean hasCell(int observer) {
+            return false;
+        }
+
+        @Override
         public boolean isMember() {
             return configuration.has(id, incarnation);
         }

@@ -98,13 +98,32 @@ final class ObserversTest {
         assertEquals(ProblemCode.REPLICA_UNAVAILABLE, refusal(1, new Request.SetVote(4, true)));
     }
 
-    @Test
-    void formerVotersWithEmptyDisksAndOldFilesFoundNoSecondCell() {
+    private static Cluster withListedObserver() {
         Cluster sites =
                 new Cluster(Conditions.calm(3).withSpares(1), 1, ProductionReplica::new, new Observer() {}, Trace.OFF);
         sites.hosts().forEach(host -> host.listObserver(4));
         sites.hosts().forEach(Host::start);
         sites.run(4_000);
+        return sites;
+    }
+
+    @Test
+    void emptyVotersFoundNoCellWhileAnObserverHasTheLastCopy() {
+        Cluster sites = withListedObserver();
+        sites.hosts().subList(0, 3).forEach(Host::wipe);
+        sites.hosts().forEach(Host::start);
+        sites.run(30_000);
+        assertEquals(0, sites.leader());
+        assertTrue(sites.status(1).notReadyReason().contains("restore from an observer"));
+
+        sites.host(4).wipe();
+        sites.host(4).start();
+        sites.awaitLeader();
+    }
+
+    @Test
+    void formerVotersWithEmptyDisksAndOldFilesFoundNoSecondCell() {
+        Cluster sites = withListedObserver();
         for (int id = 4; id > 0; id--) {
             assertEquals(
                     new Reply.Done(),

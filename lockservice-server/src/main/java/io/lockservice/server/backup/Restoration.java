@@ -175,6 +175,9 @@ public record Restoration(List<String> lines) {
                         + " lease has passed since (in the backup " + initial.longestLeaseMs()
                         + " ms): until then a client may believe that it holds a lock. Then start replica " + replicaId
                         + " with --data " + data + others(config, replicaId) + ".");
+        if (config.replicas().stream().anyMatch(CellConfig.Member::observer)) {
+            lines.add("Start the observers with empty data directories too, or they stay with the old cell.");
+        }
         return List.copyOf(lines);
     }
 
