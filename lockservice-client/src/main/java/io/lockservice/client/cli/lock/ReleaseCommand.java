@@ -13,6 +13,7 @@ import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,6 +30,8 @@ import picocli.CommandLine.Parameters;
                     + " without sequencers continues until they notice the loss."
         })
 public final class ReleaseCommand extends CellCommand {
+    private static final int MOST_TOKENS = 100;
+
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -81,10 +84,13 @@ public final class ReleaseCommand extends CellCommand {
                             + name
                             + "`, then add --force and its --token. For your own lock, give the HOLD from `lockctl acquire`");
         }
+        if (tokens.length > MOST_TOKENS || LongStream.of(tokens).anyMatch(token -> token < 1)) {
+            throw CommandFailure.usage("give at most " + MOST_TOKENS + " tokens, as `lockctl locks` shows them");
+        }
         try {
             shell().show(client, reason.on(LockApi.releaseByForce(lock, tokens)), this::print);
         } catch (LockServiceException refusal) {
-            if (Problems.isBadField(refusal, "token") && refusal.detail().startsWith("unknown")) {
+            if (Problems.isBadField(refusal, "token")) {
                 throw CommandFailure.refused(
                         "cell-too-old",
                         "nothing was released: the replica runs an earlier version, which cannot check tokens; end the holder's"

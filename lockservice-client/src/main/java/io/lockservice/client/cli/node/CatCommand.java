@@ -16,6 +16,7 @@ import io.lockservice.text.Utf8;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,6 +36,11 @@ public final class CatCommand extends CellCommand {
 
     public CatCommand(Shell shell) {
         super(shell);
+    }
+
+    @Override
+    protected Map<String, String> advice() {
+        return Map.of("not-a-file", "list it with `lockctl ls`");
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,6 +24,11 @@ public final class MkdirCommand extends CellCommand {
 
     public MkdirCommand(Shell shell) {
         super(shell);
+    }
+
+    @Override
+    protected Map<String, String> advice() {
+        return Map.of("no-such-node", "`lockctl mkdir -p` creates missing directories");
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,6 +53,11 @@ public final class PutCommand extends CellCommand {
 
     public PutCommand(Shell shell) {
         super(shell);
+    }
+
+    @Override
+    protected Map<String, String> advice() {
+        return Map.of("no-such-node", "`lockctl put -p` creates missing directories");
     }
 
     @Override

@@ -6,11 +6,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.PercentText;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,6 +42,11 @@ public abstract class CellCommand implements Callable<Integer> {
         return false;
     }
 
+    /** What to advise in place of the cell's advice for HTTP, by the code of the refusal. */
+    protected Map<String, String> advice() {
+        return Map.of();
+    }
+
     /** Creates the client for {@link #run}. */
     protected LockServiceClient connect() {
         return waits() ? shell.connectWithVertx(true) : shell.connect();
@@ -54,6 +62,10 @@ public abstract class CellCommand implements Callable<Integer> {
             return status;
         } catch (Exception failure) {
             reached = ExitStatus.of(failure) != ExitStatus.UNREACHABLE;
+            if (failure instanceof LockServiceException said && advice().containsKey(said.code())) {
+                throw new LockServiceException(
+                        said.code(), Problems.advised(said, advice().getOrDefault(said.code(), "")), said);
+            }
             throw failure;
         } finally {
             if (reached) {

@@ -11,7 +11,6 @@ import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.Retries;
-import io.lockservice.text.Advice;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -115,22 +114,11 @@ public final class ExitStatus {
             return switch (refusal.code()) {
                 case "not-empty" -> Problems.advised(refusal, "delete what is in it first, or use `lockctl rm -r`");
                 case "lock-held", "lock-delayed" -> Problems.advised(refusal, WAIT_LONGER);
-                case "no-such-node" ->
-                    inPlaceOf("parents", refusal, "create it with `lockctl mkdir -p`, or write with `lockctl put -p`");
-                case "not-a-file" -> inPlaceOf("/v1/nodes", refusal, "list it with `lockctl ls`");
                 default -> refusal.detail();
             };
         }
         String message = failure.getMessage();
         return failure instanceof CommandFailure && message != null ? message : failure.toString();
-    }
-
-    /** Replaces the cell's advice if that mentions {@code word}. */
-    private static String inPlaceOf(String word, LockServiceException refusal, String advice) {
-        String detail = refusal.detail();
-        return detail.substring(Advice.removedFrom(detail).length()).contains(word)
-                ? Problems.advised(refusal, advice)
-                : detail;
     }
 
     /** Returns one line for a cell of which no replica answers, with the reason, which may be about TLS. */

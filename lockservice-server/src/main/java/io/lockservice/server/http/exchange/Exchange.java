@@ -715,7 +715,8 @@ public final class Exchange {
     public void fail(@Nullable Answer answer, Problem problem, @Nullable Request request) {
         transport.discardBody();
         report(problem, request);
-        Problem fitted = request == null ? problem : RefusalAdvice.fitted(problem, request, session());
+        Problem fitted =
+                request == null ? problem : RefusalAdvice.fitted(problem, request, session(), !isInFilesView());
         if (wait == null || !wait.endLongReply(fitted)) {
             replies.problem(answer, withStaleRead(fitted));
         }

@@ -24,8 +24,8 @@ final class RefusalAdvice {
     private RefusalAdvice() {}
 
     /** Returns {@code problem} with advice that the sender of {@code request} can follow. The code and all other fields stay. */
-    static Problem fitted(Problem problem, Request request, RequestSession session) {
-        if (problem.code() == ProblemCode.NOT_A_FILE && request instanceof Request.ReadFile read) {
+    static Problem fitted(Problem problem, Request request, RequestSession session, boolean isPlainHttp) {
+        if (isPlainHttp && problem.code() == ProblemCode.NOT_A_FILE && request instanceof Request.ReadFile read) {
             String list = "/v1/nodes" + PercentText.encode(read.name().path()) + "?children=true";
             return new Problem(problem.code(), problem.detail() + "; list it with GET " + list, problem.extras());
         }

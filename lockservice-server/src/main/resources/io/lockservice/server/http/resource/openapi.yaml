@@ -1730,7 +1730,12 @@ paths:
 
   /v1/cell/replicas/{id}:
     parameters:
-      - $ref: '#/components/parameters/ReplicaId'
+      - name: id
+        in: path
+        required: true
+        description: the id of the replica
+        schema: {type: integer, minimum: 1, maximum: 255}
+        example: 4
       - $ref: '#/components/parameters/Timeout'
     delete:
       operationId: removeReplica
