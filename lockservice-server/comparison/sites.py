@@ -476,8 +476,8 @@ def return_with_old_data(cell: Cell) -> None:
         for each in replicas:
             wait("the write of its own cell", partial(read, each, own))
             require(not read(each, other), f"replica {each} has nothing from the {other} cell")
-        cell = status(replicas[0])
-        heard = [each["id"] for each in cell["replicas"] + cell.get("observers", []) if each["chosenSlot"] is not None]
+        told = status(replicas[0])
+        heard = [each["id"] for each in told["replicas"] + told.get("observers", []) if each["chosenSlot"] is not None]
         require(heard == replicas, f"the {own} leader hears only its own site")
     require(status(1)["id"] != status(4)["id"], "the new cell has a new id")
     print("the old site has returned, and neither cell takes the other's messages")
