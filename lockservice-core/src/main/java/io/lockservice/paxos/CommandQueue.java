@@ -35,7 +35,8 @@ final class CommandQueue {
 
     /** Adds a command that changes or notifies {@code work} nodes and sessions. Returns false if the queue is full. */
     boolean offer(byte[] command, boolean isUrgent, int work) {
-        if (bytes + command.length > maxBytes) {
+        // A command that is larger than the whole queue would otherwise be retried for ever.
+        if (bytes + command.length > maxBytes && !commands.isEmpty()) {
             return false;
         }
         commands.add(new Queued(command, work));
