@@ -152,6 +152,7 @@ final class ObserversTest {
         }
         assertEquals(ProblemCode.QUORUM_AT_RISK, refusal(1, new Request.SetVote(5, false)));
         cell.run(5_000);
+        assertEquals(5, cell.leader().id());
         assertEquals(List.of(5), cell.leader().running().configuration().voters());
         assertEquals("one", cell.replica(2).read("a"));
     }

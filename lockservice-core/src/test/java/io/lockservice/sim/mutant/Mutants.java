@@ -218,13 +218,13 @@ final class Mutants {
             new Mutant(
                     "a new leader knows no sessions",
                     "leader/SessionExpiry",
-                    "leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, startNanos), startNanos);",
+                    "leases.open(session.id(), state.leaseMsOf(session), firstLeaseMs(session, startNanos), startNanos);",
                     ""),
             new Mutant(
                     "a new leader gives sessions half of their leases",
                     "leader/SessionExpiry",
-                    "long leaseMs = session.leaseMs();",
-                    "long leaseMs = session.leaseMs() / 2;"),
+                    "long leaseMs = state.leaseMsOf(session);",
+                    "long leaseMs = state.leaseMsOf(session) / 2;"),
             new Mutant(
                     "sessions end two seconds late",
                     "leader/session/Leases",
@@ -314,7 +314,7 @@ final class Mutants {
             new Mutant(
                     "a session that ends keeps its places in queues",
                     "cell/write/SessionWrites",
-                    "each.waiting().forEach(name -> losePlace(session.id(), name, change));",
+                    "each.waiting().forEach(name -> losePlace(session.id(), name, expired.test(session), change));",
                     ""),
             new Mutant(
                     "a session that ends keeps its locks",
@@ -641,17 +641,11 @@ final class Mutants {
                     ""));
 
     /** For runs with observers. */
-    static final List<Mutant> OF_OBSERVERS = List.of(
-            new Mutant(
-                    "an observer's vote counts",
-                    "log/Configuration",
-                    "int count = 0;",
-                    "long count = replicas.stream().filter(this::isObserver).count();"),
-            new Mutant(
-                    "a leader that has become an observer goes on",
-                    "paxos/Leader",
-                    "!membership.isVoter() ||",
-                    "!membership.isMember() ||"));
+    static final List<Mutant> OF_OBSERVERS = List.of(new Mutant(
+            "an observer's vote counts",
+            "log/Configuration",
+            "int count = 0;",
+            "long count = replicas.stream().filter(this::isObserver).count();"));
 
     /** For lives in which states are tampered with. */
     static final List<Mutant> OF_DIVERGENCE = List.of(
