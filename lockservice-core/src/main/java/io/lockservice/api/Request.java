@@ -291,7 +291,7 @@ public sealed interface Request {
             tokens = List.copyOf(tokens);
         }
 
-        /** Revokes the lock from whoever holds it. */
+        /** Revokes the lock from all its holders. */
         public ForceRelease(Name name) {
             this(name, List.of());
         }

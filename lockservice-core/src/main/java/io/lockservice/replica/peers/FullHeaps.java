@@ -101,8 +101,8 @@ public final class FullHeaps {
 
     /** Whether an observer has told a limit that is below that of the cell, and that the state exceeds. */
     public boolean isTooSmall(int id) {
-        return stateBytes.getAsLong() > limits.getOrDefault(id, Long.MAX_VALUE)
-                && limits.getOrDefault(id, 0L) < smallestBytes;
+        long limit = limits.getOrDefault(id, Long.MAX_VALUE);
+        return limit < smallestBytes && stateBytes.getAsLong() > limit;
     }
 
     /** A peer reported that its heap is full. */

@@ -51,7 +51,7 @@ public final class ReleaseCommand extends CellCommand {
             paramLabel = "NUMBER",
             description =
                     "with --force: only from the holder with this token, as `lockctl locks` shows it; can be repeated."
-                            + " Default: from whoever holds the lock by then")
+                            + " Default: all current holders")
     private long[] tokens = {};
 
     @Mixin

@@ -157,7 +157,7 @@ public final class EventSource {
 
     /** Whether this replica is an observer. */
     public boolean isObserver() {
-        return server.replica().status().role().equals("observer");
+        return server.replica().status().observes();
     }
 
     /** Whether this replica is not ready, and its state may be older than {@code ms}. */
