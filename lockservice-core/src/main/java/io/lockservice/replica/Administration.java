@@ -152,7 +152,7 @@ final class Administration {
         if (Footprint.of(request).feature() == Feature.OBSERVERS && !levels.has(Feature.OBSERVERS)) {
             return new Problem(
                     ProblemCode.REPLICA_TOO_OLD,
-                    "nothing was done: members can still go back to a version without observers; run lockctl upgrade finish");
+                    "nothing was done: members can still be downgraded to a version without observers; run lockctl upgrade finish");
         } else if (request instanceof Request.RemoveReplica remove) {
             return whyNotLeave(remove.id(), remove.force(), now, nowNanos);
         } else if (request instanceof Request.SetVote vote) {

@@ -183,8 +183,8 @@ final class VersionDuties {
         }
         List<Member> older = older(now.reached());
         return older.isEmpty()
-                ? "members can still go back to version " + now.oldest()
-                        + "; once you will not, run: lockctl upgrade finish"
+                ? "members can still be downgraded to version " + now.oldest()
+                        + "; to rule that out, run: lockctl upgrade finish"
                 : toUpgrade(older);
     }
 

@@ -30,11 +30,11 @@ public final class WriteAdmission {
 
     private static final Problem TOO_OLD = new Problem(
             ProblemCode.REPLICA_TOO_OLD,
-            "nothing was done: members can still go back to a version without this request; run lockctl upgrade finish");
+            "nothing was done: members can still be downgraded to a version without this request; run lockctl upgrade finish");
 
     private static final Problem TOO_OLD_FOR_ZNODE = new Problem(
             ProblemCode.REPLICA_TOO_OLD,
-            "nothing was done: members can still go back to a version without long names and ACLs of znodes; run lockctl upgrade finish");
+            "nothing was done: members can still be downgraded to a version without long names and ACLs of znodes; run lockctl upgrade finish");
     private static final Problem LONG_NAME = new Problem(
             ProblemCode.BAD_NAME,
             "a lock, a handle, a rule and an ephemeral directory need a name of at most "

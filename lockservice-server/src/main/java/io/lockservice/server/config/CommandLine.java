@@ -188,7 +188,11 @@ public final class CommandLine {
                         String.class,
                         "leave out what was written from this time on, such as 2030-01-02T03:04:05Z"),
                 flag("--list", "only list the writes in the log, with their slots and times"),
-                option("--config", "FILE", Path.class, "the cell's YAML file; only data of the first release need it"));
+                option(
+                        "--config",
+                        "FILE",
+                        Path.class,
+                        "the cell's YAML file; only data of protocol version 1 need it"));
     }
 
     private static CommandSpec restoreSpec() {

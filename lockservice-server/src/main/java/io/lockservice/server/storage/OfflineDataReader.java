@@ -60,7 +60,7 @@ public final class OfflineDataReader implements AutoCloseable {
         if (limit == null) {
             throw new DataDirectoryException(
                     "The directory " + directory + " does not record files.maxContentBytes, on which"
-                            + " the commands of the first release depend. Add --config with the file that the replica ran with.");
+                            + " the commands of protocol version 1 depend. Add --config with the file that the replica ran with.");
         }
         firstMaxContentBytes = limit;
         checkpoints = CheckpointStore.ownIn(DataFile.CHECKPOINTS.in(directory));

@@ -15,9 +15,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "strict",
         aliases = "close",
-        description = "Turns on strict ACLs in a cell that an earlier version has created: without an ACL, only"
-                + " operators then write ACL files, and only they and a node's creator set its ACLs. This finishes the"
-                + " upgrade, so no member can go back. Read `lockctl acl check` first. The name `close` is deprecated.")
+        description =
+                "Turns on strict ACLs in a cell that an earlier version has created: without an ACL, only"
+                        + " operators then write ACL files, and only they and a node's creator set its ACLs. This finishes the"
+                        + " upgrade, so no member can be downgraded. Read `lockctl acl check` first. The name `close` is deprecated.")
 public final class CloseCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();

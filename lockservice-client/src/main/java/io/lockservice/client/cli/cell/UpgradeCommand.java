@@ -24,7 +24,7 @@ public final class UpgradeCommand {
             name = "finish",
             description =
                     "Lets the cell use every feature of the version that all members run. After this no member can"
-                            + " go back to an earlier version.")
+                            + " be downgraded.")
     public static final class Finish extends CellCommand {
         @Mixin
         private final ReasonOption reason = new ReasonOption();

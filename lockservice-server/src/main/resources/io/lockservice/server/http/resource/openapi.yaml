@@ -1678,7 +1678,7 @@ paths:
       operationId: finishUpgrade
       tags: [cell]
       summary: Finish an upgrade
-      description: For operators. The cell then uses every feature of its cluster version, and no member can go back to an earlier version.
+      description: For operators. The cell then uses every feature of its cluster version, and no member can be downgraded.
       parameters:
         - $ref: '#/components/parameters/Reason'
       responses:
