@@ -133,6 +133,30 @@ class AclCommandsTest {
     }
 
     @Test
+    void aclsThatHideARegisteredServiceFromDnsSaySo() throws Exception {
+        run("acl add a a-web").done();
+        run("acl add dns anonymous").done();
+        caller("a-web")
+                .must("PUT", "/v1/services/a-shop/1", "", "{\"address\":\"10.1.0.1\",\"port\":1,\"leaseMs\":600000}");
+        for (String hiding : List.of(
+                "set -r --read a /ls/local/services/a-shop",
+                "rule --all a /ls/test",
+                "rule --all a /ls/local/services",
+                "rule --all a /ls/local/other /ls/local/services/a-*")) {
+            Ran ran = run("acl " + hiding).succeeded();
+            assertTrue(ran.err().contains("DNS leaves out services with these ACLs, such as a-shop."), ran::toString);
+        }
+        for (String harmless : List.of(
+                "rule --all a /ls/local/other /ls/local/services/a /ls/local/services/b-*",
+                "set --write a /ls/local/services/a-shop",
+                "rule --all a --no-acl read /ls/local/services/a-*",
+                "rule --all a --read a,dns /ls/local/services/a-*",
+                "rule --all a /ls/local")) {
+            run("acl " + harmless).done();
+        }
+    }
+
+    @Test
     void theCheckShowsRulesAndWarnsUntilEachAclHasAFile() {
         Ran rule = run("acl rule --all a --no-acl read /ls/local/services/a-*");
         assertEquals(0, rule.status(), rule::toString);

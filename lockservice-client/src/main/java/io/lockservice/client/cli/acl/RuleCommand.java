@@ -67,6 +67,7 @@ public final class RuleCommand extends CellCommand {
             table.print();
         }
         rights.warnOfMissingFiles(shell(), client);
+        HiddenServices.warn(shell(), client, rules, acls.get(READ));
         return ExitStatus.DONE;
     }
 

@@ -76,6 +76,7 @@ public final class SetCommand extends CellCommand {
             table.print();
         });
         rights.warnOfMissingFiles(shell(), client);
+        HiddenServices.warn(shell(), client, List.of(node), named.get(READ));
         return ExitStatus.DONE;
     }
 
