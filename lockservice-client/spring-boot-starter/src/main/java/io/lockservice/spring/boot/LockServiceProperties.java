@@ -75,7 +75,7 @@ record LockServiceProperties(
      * @param maxBackoff the longest pause between two attempts
      * @param connectTimeout how long opening a connection may take
      * @param maxConnections maximum number of HTTP connections to one replica, without a channel
-     * @param maxWaitingCalls maximum number of calls that wait at one replica at the same time, for example for locks
+     * @param maxWaitingCalls maximum number of calls that wait at one replica at the same time, for example for locks. A channel carries at most 896
      * @param driftPercent by how many percent the clock rates of client and cell may differ, 0 to 50
      * @param followLeader whether the client learns the members and calls the leader directly
      * @param channel whether calls share one WebSocket connection to each replica
