@@ -13,7 +13,12 @@ public final class CapturedLog extends Handler implements AutoCloseable {
 
     /** Listens to {@code type} from now on. */
     public CapturedLog(Class<?> type) {
-        logger = Logger.getLogger(type.getName());
+        this(type.getName());
+    }
+
+    /** Listens to the logger of this name, and to those below it. */
+    public CapturedLog(String name) {
+        logger = Logger.getLogger(name);
         logger.addHandler(this);
     }
 

@@ -46,7 +46,13 @@ public final class HttpTransport implements Transport {
         for (Lane lane : Lane.values()) {
             int most = connectionsPerReplica.getOrDefault(lane, 1);
             PoolOptions pool = new PoolOptions().setHttp1MaxSize(most).setMaxWaitQueueSize(-1);
-            lanes.put(lane, vertx.httpClientBuilder().with(options).with(pool).build());
+            HttpClient client = vertx.httpClientBuilder()
+                    .with(options)
+                    .with(pool)
+                    // The call fails with the same cause. Without a handler, Vert.x also logs it as an error.
+                    .withConnectHandler(connection -> connection.exceptionHandler(broken -> {}))
+                    .build();
+            lanes.put(lane, client);
         }
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.CapturedLog;
 import io.lockservice.client.credentials.Tls;
 import io.lockservice.process.Needs;
 import io.vertx.core.Future;
@@ -23,6 +24,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -131,6 +133,24 @@ class TransportContractTest {
                             "origin: caf\u00e9"),
                     reply(connection, OK));
             result(sent);
+        }
+    }
+
+    /** A replica that stops resets its connections. The client retries, so that must not look like an error of the program. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aResetFailsTheCallAndLogsNothing(boolean isReplyBegun) throws IOException {
+        try (CapturedLog log = new CapturedLog("io.vertx.core.net");
+                CapturedLog httpLog = new CapturedLog("io.vertx.core.http")) {
+            Future<Response> sent = sendRaw();
+            try (Socket connection = raw.accept()) {
+                reply(connection, isReplyBegun ? OK.substring(0, OK.length() - 1) : "");
+                connection.setSoLinger(true, 0);
+            }
+            assertFalse(failure(sent) instanceof NotSentException);
+            result(transport.close());
+            assertEquals(List.of(), log.messages());
+            assertEquals(List.of(), httpLog.messages());
         }
     }
 
