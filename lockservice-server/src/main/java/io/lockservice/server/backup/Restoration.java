@@ -19,7 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -35,6 +37,10 @@ public record Restoration(List<String> lines) {
     private static final long CLOCK_TOLERANCE_MS = 60_000;
 
     private static final int PROBLEM_BYTES = 500;
+
+    /** The first bytes, in hex, that the usual programs in the pipe of a backup write. */
+    private static final Map<String, String> WRAPPERS =
+            Map.of("6167652d656e63", "age", "1f8b08", "gzip", "28b52ffd", "zstd", "fd377a585a00", "xz");
 
     /**
      * Creates the data directory {@code data} from the backup {@code from}. Blocks.
@@ -65,9 +71,9 @@ public record Restoration(List<String> lines) {
             refuseOtherCell(from, summary, config);
             backup = BackupFile.read(from, config.cell(), config.settings().getInt(FILES_MAX_CONTENT_BYTES));
         } catch (DamagedCheckpoint broken) {
-            refuseProblem(from);
+            refuseOtherFormat(from);
             throw new RestoreRefused("the backup " + from + " is damaged: " + broken.getMessage()
-                    + "; nothing was changed. Use another backup");
+                    + "; nothing was changed. Use another backup, unless this one is only encrypted or compressed");
         }
         long earliestMs = StateFromBackup.earliestUnixMs(backup);
         if (nowUnixMs < earliestMs) {
@@ -109,10 +115,20 @@ public record Restoration(List<String> lines) {
         }
     }
 
-    /** Refuses an error reply, which {@code curl} stores as the backup unless it has the option {@code -f}. */
-    private static void refuseProblem(Path from) throws IOException {
+    /**
+     * Refuses a backup that is still encrypted or compressed, which nobody should discard as damaged. Also refuses an error reply, which
+     * {@code curl} stores as the backup unless it has the option {@code -f}.
+     */
+    private static void refuseOtherFormat(Path from) throws IOException {
         try (InputStream in = Files.newInputStream(from)) {
-            String begin = new String(in.readNBytes(PROBLEM_BYTES), StandardCharsets.UTF_8);
+            byte[] bytes = in.readNBytes(PROBLEM_BYTES);
+            WRAPPERS.forEach((magic, program) -> {
+                if (HexFormat.of().formatHex(bytes).startsWith(magic)) {
+                    throw new RestoreRefused("the backup " + from + " is still in the format of " + program
+                            + "; nothing was changed. Pass it through `" + program + " -d` first");
+                }
+            });
+            String begin = new String(bytes, StandardCharsets.UTF_8);
             if (begin.startsWith("{\"type\":\"/problems/")) {
                 throw new RestoreRefused(from + " is not a backup, but the error reply of a replica: " + begin.strip()
                         + "; take another one, and download with curl -f");

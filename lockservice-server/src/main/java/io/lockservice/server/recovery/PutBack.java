@@ -72,9 +72,13 @@ public final class PutBack {
     public static Path of(Path directory, String name) throws IOException {
         if (!DataFile.SET_ASIDE.hasName(name)
                 || !(DataFile.PUTTING_BACK.isIn(directory) || Files.isDirectory(directory.resolve(name)))) {
-            throw new DataDirectoryException("There is no " + name + " in " + directory + " but "
-                    + Quarantine.in(directory).stream().map(Path::getFileName).toList()
-                    + ": name one of them with --from.");
+            List<Path> names =
+                    Quarantine.in(directory).stream().map(Path::getFileName).toList();
+            throw new DataDirectoryException(
+                    names.isEmpty()
+                            ? directory + " has no quarantined data: check --data."
+                            : "There is no " + name + " in " + directory + " but " + names
+                                    + ": name one of them with --from.");
         }
         DirectoryLock lock = DirectoryLock.acquire(directory);
         try {

@@ -2,6 +2,7 @@ package io.lockservice.server.storage;
 
 import io.lockservice.text.FileFailure;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,10 @@ public class DataDirectoryException extends RuntimeException {
     public static DataDirectoryException unusable(Path directory, IOException cause) {
         return new DataDirectoryException(
                 "The data directory " + directory + " cannot be used: " + FileFailure.reason(cause)
-                        + ". Check that it exists, that this user may write to it and that the disk has free space.",
+                        + ". Check that it exists, that this user may write to it and that the disk has free space."
+                        + (cause instanceof AccessDeniedException
+                                ? " If root has restored or copied the data, give it to the replica's user with `chown -R`."
+                                : ""),
                 cause);
     }
 

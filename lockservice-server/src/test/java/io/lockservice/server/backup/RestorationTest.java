@@ -26,6 +26,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,6 +136,18 @@ class RestorationTest {
         assertSays("is damaged", assertThrows(RestoreRefused.class, this::restore));
         Files.writeString(backup, "not a backup at all");
         assertSays("is damaged", assertThrows(RestoreRefused.class, this::restore));
+        assertFalse(Files.exists(data));
+    }
+
+    @Test
+    void aCompressedOrEncryptedBackupIsNotCalledDamaged() throws IOException {
+        byte[] sound = Files.readAllBytes(backup);
+        try (GZIPOutputStream out = new GZIPOutputStream(Files.newOutputStream(backup))) {
+            out.write(sound);
+        }
+        assertSays("Pass it through `gzip -d` first", assertThrows(RestoreRefused.class, this::restore));
+        Files.writeString(backup, "age-encryption.org/v1\n");
+        assertSays("Pass it through `age -d` first", assertThrows(RestoreRefused.class, this::restore));
         assertFalse(Files.exists(data));
     }
 

@@ -97,6 +97,12 @@ class PutBackTest {
     void refusesMissingOrIncompleteDataAndADirectoryInUse() throws IOException {
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-7"));
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "journal"));
+        Path other = Files.createDirectory(path.resolve("other"));
+        assertEquals(
+                other + " has no quarantined data: check --data.",
+                assertThrows(DataDirectoryException.class, () -> PutBack.of(other, "set-aside-1"))
+                        .getMessage());
+        Files.delete(other);
         try (DataDirectory used = DirectoryOpener.open(path, "demo", 2)) {
             assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-1"));
             assertEquals(1, Quarantine.in(used.path()).size());
