@@ -7,20 +7,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.lockservice.process.Release;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The routes, fields, configuration keys and metrics of the newest release still exist. This test compares the files that describe them,
  * and other tests keep those files equal to the code.
  */
+@Tag("long")
 final class ReleasedNamesTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern METRIC = Pattern.compile("(?m)^[-|] `([a-z0-9_.]+)` [(|]");
@@ -38,8 +38,7 @@ final class ReleasedNamesTest {
     @Test
     void routesWithTheirParametersAndFields() throws IOException {
         expectKept(
-                Path.of("src", "main", "resources"),
-                "io/lockservice/server/http/resource/openapi.yaml",
+                "lockservice-server/src/main/resources/io/lockservice/server/http/resource/openapi.yaml",
                 ReleasedNamesTest::keys,
                 "/paths//v1/cell/checkpoint/get");
     }
@@ -47,29 +46,24 @@ final class ReleasedNamesTest {
     @Test
     void configurationKeys() throws IOException {
         expectKept(
-                ROOT,
-                "config/cell.yaml",
-                text -> keys(COMMENTED_KEY.matcher(text).replaceAll("")),
-                "/security/jwt/issuer");
+                "config/cell.yaml", text -> keys(COMMENTED_KEY.matcher(text).replaceAll("")), "/security/jwt/issuer");
     }
 
     @Test
     void metrics() throws IOException {
         expectKept(
-                ROOT,
                 "docs/reference/metrics.md",
                 text -> METRIC.matcher(text).results().map(row -> row.group(1)).collect(Collectors.toSet()),
                 "lockservice_fault_tolerance");
     }
 
     /** {@code known} shows that {@code names} understands the file. */
-    private static void expectKept(Path directory, String file, Names names, String known) throws IOException {
-        try (FileSystem jar = FileSystems.newFileSystem(Release.newest().jar())) {
-            Set<String> lost = new TreeSet<>(names.in(Files.readString(jar.getPath(file))));
-            assertTrue(lost.contains(known), known);
-            lost.removeAll(names.in(Files.readString(directory.resolve(file))));
-            assertEquals(Set.of(), lost, "released, and no longer in " + file);
-        }
+    private static void expectKept(String file, Names names, String known) throws IOException {
+        Set<String> lost =
+                new TreeSet<>(names.in(Files.readString(Release.newest().file(file))));
+        assertTrue(lost.contains(known), known);
+        lost.removeAll(names.in(Files.readString(ROOT.resolve(file))));
+        assertEquals(Set.of(), lost, "released, and no longer in " + file);
     }
 
     private static Set<String> keys(String yaml) throws IOException {

@@ -50,10 +50,10 @@ class PublicApiTest {
     void noReleasedClassOrMethodIsMissingOrChanged(int version) {
         Options options = Options.newDefault();
         options.setAccessModifier(AccessModifier.PROTECTED);
-        options.addIncludeFromArgument(Optional.of("io.lockservice"), false);
-        // The client uses these packages of the core, but programs do not.
-        for (String internal : List.of("wire", "check", "text", "request", "credentials")) {
-            options.addExcludeFromArgument(Optional.of("io.lockservice." + internal), false);
+        // Of the core, programs use only the package api.
+        options.addIncludeFromArgument(Optional.of("io.lockservice"), true);
+        for (String used : List.of("api", "client", "spi", "testkit")) {
+            options.addIncludeFromArgument(Optional.of("io.lockservice." + used), false);
         }
         // japicmp does not see that this element of an annotation has a default.
         options.addExcludeFromArgument(Optional.of("io.lockservice.client.testkit.LockServiceTest#secured()"), false);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The chart accepts and uses the values of each released chart. */
+@Tag("long")
 class ReleasedChartTest {
     private static final String DIRECTORY = "config/packages/chart";
     private static final Path CURRENT = Path.of("..", DIRECTORY);
@@ -72,7 +73,6 @@ class ReleasedChartTest {
         return oneOrMany.isArray() ? oneOrMany.valueStream().toList() : List.of(oneOrMany);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("releases")
     void eachReleasedValueChangesWhatHelmRenders(ReleasedSources release, @TempDir Path chart) throws Exception {

@@ -2,14 +2,10 @@ package io.lockservice.client.released;
 
 import io.lockservice.process.Release;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** The archive with the Python, Go and Node clients and the chart of one release. */
+/** The Python, Go and Node clients and the chart of one release. */
 public record ReleasedSources(int version) {
     /** Earlier releases had neither these clients nor the chart. */
     private static final int FIRST_VERSION = 8;
@@ -23,18 +19,6 @@ public record ReleasedSources(int version) {
 
     /** Copies the contents of one of the repository's directories, such as {@code lockservice-client/go}, into {@code target}. */
     public void unpack(String directory, Path target) throws IOException {
-        try (FileSystem archive =
-                        FileSystems.newFileSystem(Path.of("src/test/resources/sources-version-" + version + ".zip"));
-                Stream<Path> entries = Files.walk(archive.getPath(directory))) {
-            for (Path entry : entries.toList()) {
-                Path copy = target.resolve(
-                        archive.getPath(directory).relativize(entry).toString());
-                if (Files.isDirectory(entry)) {
-                    Files.createDirectories(copy);
-                } else {
-                    Files.copy(entry, copy);
-                }
-            }
-        }
+        Release.of(version).copy(directory, target);
     }
 }

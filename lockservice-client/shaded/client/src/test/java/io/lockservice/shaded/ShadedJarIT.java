@@ -193,7 +193,7 @@ class ShadedJarIT {
                 directory,
                 "io.lockservice.client.released.ReleasedService.main(urls);",
                 "-cp",
-                release.interfaceJar().toString(),
+                release.jar(Release.Part.INTERFACE).toString(),
                 "../../src/test/java/io/lockservice/client/released/ReleasedService.java");
         run(cell, List.of(), "-cp", String.join(File.pathSeparator, classes.toString(), API, SHADED), "app.Main");
     }

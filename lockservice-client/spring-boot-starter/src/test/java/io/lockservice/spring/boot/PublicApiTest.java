@@ -18,6 +18,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.spi.ToolProvider;
@@ -70,7 +71,8 @@ class PublicApiTest {
         options.setAccessModifier(AccessModifier.PROTECTED);
         List<JApiClass> classes = new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
                 .compare(
-                        new JApiCmpArchive(new File("src/test/resources/starter-version-" + version + ".jar"), ""),
+                        new JApiCmpArchive(
+                                Release.of(version).jar(Release.Part.STARTER).toFile(), ""),
                         new JApiCmpArchive(current, ""));
         new OutputFilter(options).filter(classes);
         assertFalse(classes.isEmpty(), "nothing was compared");
@@ -86,11 +88,11 @@ class PublicApiTest {
     @MethodSource("versions")
     void aProgramCompiledAgainstAReleaseRuns(int version, LockServiceCell cell, @TempDir Path directory)
             throws Exception {
-        String path = "src/test/resources/starter-version-" + version + ".jar" + File.pathSeparator
-                + Release.of(version).clientClassPath();
         Path source = Files.writeString(directory.resolve("Program.java"), PROGRAM);
         ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
-        assertEquals(0, javac.run(System.out, System.err, "-proc:none", "-cp", path, source.toString()));
+        List<String> arguments = new ArrayList<>(Release.of(version).compilerOptions());
+        arguments.add(source.toString());
+        assertEquals(0, javac.run(System.out, System.err, arguments.toArray(String[]::new)));
         try (URLClassLoader classes = new URLClassLoader(
                 new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
             new ApplicationContextRunner()
