@@ -56,7 +56,12 @@ jobs:
       options: --init --privileged --cgroupns=host
       volumes: [/var/lib/containers] # buildah cannot keep layers in a layer
     steps:
-      - *checkout
+      # The tests build earlier releases from their commits.
+      - &history
+        uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+          fetch-depth: 0
       - &micromamba
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
@@ -82,7 +87,7 @@ jobs:
     timeout-minutes: 120
     container: *debian
     steps:
-      - *checkout
+      - *history
       - *micromamba
       - run: .ci/full ${{ matrix.part }}
       - *logs

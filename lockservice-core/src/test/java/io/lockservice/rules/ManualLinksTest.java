@@ -35,10 +35,13 @@ final class ManualLinksTest {
             docs/operations.md#the-disk-slows-down
             docs/operations.md#the-majority-is-lost
             docs/operations.md#the-network-splits
+            docs/reference/channel.md
             docs/reference/metrics.md
             docs/running/backup.md#schedule-backups
+            docs/running/cell-id.md
             docs/running/cell-id.md#a-stranger
             docs/running/metrics.md
+            docs/running/observers.md#an-observer-is-behind
             docs/running/point-in-time.md
             docs/running/repair.md
             docs/running/troubleshooting.md#a-certificate-expires
@@ -49,11 +52,13 @@ final class ManualLinksTest {
             docs/running/troubleshooting.md#disk-full
             docs/running/troubleshooting.md#faults
             docs/running/troubleshooting.md#heap-full
+            docs/running/troubleshooting.md#keys-cannot-be-fetched
             docs/running/troubleshooting.md#no-replica-may-fail
             docs/running/troubleshooting.md#the-clock-jumps
             docs/running/troubleshooting.md#the-disk-slows-down
             docs/running/troubleshooting.md#the-majority-is-lost
             docs/running/troubleshooting.md#the-network-splits
+            docs/running/two-sites.md
             docs/using/health.md#see-what-is-wrong
             docs/using/health.md#when-checks-cannot-run
             docs/using/http.md

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The question before maintenance, and what the status says meanwhile. */
 @Tag("long")
@@ -112,11 +114,16 @@ class MayStopCommandTest {
                 ran -> ran.err().contains(advice));
     }
 
-    @Test
+    static List<Release> oldRelease() {
+        return List.of(Release.of(6).withServerBuilt());
+    }
+
+    @ParameterizedTest
+    @MethodSource("oldRelease")
     @Tag("releases")
-    void replicasOfThePreviousReleaseAreJudgedToo(@TempDir Path directory) throws Exception {
+    void replicasOfThePreviousReleaseAreJudgedToo(Release release, @TempDir Path directory) throws Exception {
         try (CellProcesses cell = new CellProcesses(directory)) {
-            cell.useRelease(Release.of(6));
+            cell.useRelease(release);
             cell.startAll();
             run(cell, "may-stop 3 --wait 2m").succeeded();
             cell.signal(3, "TERM");

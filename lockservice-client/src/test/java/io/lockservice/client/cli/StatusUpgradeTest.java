@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("releases")
 @Timeout(240)
 class StatusUpgradeTest {
+    private static final Release OLD = Release.of(6).withServerBuilt();
+
     private final BlockingQueue<Integer> found = new LinkedBlockingQueue<>();
 
     private static Ran run(CellProcesses cell, String line) {
@@ -52,7 +54,7 @@ class StatusUpgradeTest {
                         ClientOptions.of(cell.urls()[0]).bearerToken(LocalCell.tokenOf("operator")))) {
             cell.members(1);
             cell.configure(Tokens.settings(directory));
-            cell.useRelease(Release.of(6));
+            cell.useRelease(OLD);
             cell.start(1);
             assertEquals("SERVICE  INSTANCES\n", run(cell, "services").done().out());
             NameRegistry registry =

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -96,11 +95,12 @@ class ReleasedClientsTest {
     }
 
     /** A pin does no harm in a cell that has gone back to a version without ids. */
-    @Test
-    void theCurrentClientsWorkWithTheReleasedCell(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @MethodSource("io.lockservice.process.Release#withInterface")
+    void theCurrentClientsWorkWithTheReleasedCell(Release release, @TempDir Path directory) throws Exception {
         try (CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC")) {
             cell.members(1);
-            cell.useRelease(Release.newest());
+            cell.useRelease(release);
             cell.start(1);
             String id = cell.awaitCell(any -> true).path("id").asText("0123456789abcdef");
             for (String pin : List.of("", id)) {

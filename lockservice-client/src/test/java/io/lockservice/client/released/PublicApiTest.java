@@ -1,18 +1,17 @@
 package io.lockservice.client.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.LockService;
 import io.lockservice.api.Name;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.process.FrozenTypes;
 import io.lockservice.process.Release;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.AccessModifier;
-import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -23,12 +22,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Code that was written against a release must still compile and link. */
@@ -47,14 +48,9 @@ class PublicApiTest {
 
     @ParameterizedTest
     @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
-    void noReleasedClassOrMethodIsMissingOrChanged(int version) {
+    void noReleasedClassOrMethodIsMissingOrChanged(int version) throws IOException {
         Options options = Options.newDefault();
         options.setAccessModifier(AccessModifier.PROTECTED);
-        // Of the core, programs use only the package api.
-        options.addIncludeFromArgument(Optional.of("io.lockservice"), true);
-        for (String used : List.of("api", "client", "spi", "testkit")) {
-            options.addIncludeFromArgument(Optional.of("io.lockservice." + used), false);
-        }
         // japicmp does not see that this element of an annotation has a default.
         options.addExcludeFromArgument(Optional.of("io.lockservice.client.testkit.LockServiceTest#secured()"), false);
         // Vert.x has annotations whose classes only its own build needs.
@@ -65,11 +61,11 @@ class PublicApiTest {
                                 .map(PublicApiTest::archive)
                                 .toList(),
                         current);
+        Set<String> frozen = frozen(version);
+        classes.removeIf(each -> !frozen.contains(each.getFullyQualifiedName()));
         // Drops the members that programs cannot use.
         new OutputFilter(options).filter(classes);
-        assertTrue(
-                classes.stream().anyMatch(each -> each.getChangeStatus() == JApiChangeStatus.UNCHANGED),
-                "nothing was compared");
+        assertEquals(frozen.size(), classes.size(), "each frozen type is compared");
 
         List<JApiClass> broken = classes.stream()
                 .filter(each -> !each.isBinaryCompatible() || !each.isSourceCompatible())
@@ -80,6 +76,31 @@ class PublicApiTest {
                 broken.stream().map(JApiClass::getFullyQualifiedName).toList(),
                 () -> "Keep the released form beside the new one. What breaks programs is marked with ! or *:\n"
                         + new StdoutOutputGenerator(options, new ArrayList<>(broken)).generate());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "8, client.cli.cell.BackupCommand, true",
+        "8, client.Session$State, true",
+        "8, api.Request$Acquire, true",
+        "8, client.transport.channel.Incoming$Reply, false",
+        "8, wire.WireReader, false",
+        "10, LockService$Builder, true",
+        "10, testkit.TestCell, true",
+        "10, api.Stat, true",
+        "10, client.cli.cell.BackupCommand, false",
+        "10, spi.Provider, false"
+    })
+    void aReleaseFreezesOnlyWhatProgramsMayUse(int version, String type, boolean isFrozen) throws Exception {
+        try (ReleasedClasses released = new ReleasedClasses(version)) {
+            String name = released.loadClass("io.lockservice." + type).getName();
+            assertEquals(isFrozen, frozen(version).contains(name));
+        }
+    }
+
+    private static Set<String> frozen(int version) throws IOException {
+        Release release = Release.of(version);
+        return FrozenTypes.of(release, release.clientJars());
     }
 
     /** The classes of a module. They are not in a jar yet if Maven has not packaged the module. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.process.FrozenTypes;
 import io.lockservice.process.Release;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -14,12 +15,14 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import java.io.File;
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -56,24 +59,26 @@ class PublicApiTest {
             }
             """;
 
-    /** The first release had no starter. */
     static List<Integer> versions() {
-        return Release.all().stream().skip(1).map(Release::version).toList();
+        return Release.all().stream()
+                .filter(each -> each.has(Release.Part.STARTER))
+                .map(Release::version)
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("versions")
-    void noReleasedClassOrMethodIsMissingOrChanged(int version, @TempDir Path directory) {
+    void noReleasedClassOrMethodIsMissingOrChanged(int version, @TempDir Path directory) throws IOException {
+        Path released = Release.of(version).jar(Release.Part.STARTER);
         File current = directory.resolve("starter.jar").toFile();
         ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
         assertEquals(0, jar.run(System.out, System.err, "-c0f", current.toString(), "-C", "target/classes", "io"));
         Options options = Options.newDefault();
         options.setAccessModifier(AccessModifier.PROTECTED);
         List<JApiClass> classes = new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
-                .compare(
-                        new JApiCmpArchive(
-                                Release.of(version).jar(Release.Part.STARTER).toFile(), ""),
-                        new JApiCmpArchive(current, ""));
+                .compare(new JApiCmpArchive(released.toFile(), ""), new JApiCmpArchive(current, ""));
+        Set<String> frozen = FrozenTypes.of(Release.of(version), List.of(released));
+        classes.removeIf(each -> !frozen.contains(each.getFullyQualifiedName()));
         new OutputFilter(options).filter(classes);
         assertFalse(classes.isEmpty(), "nothing was compared");
         assertEquals(
