@@ -182,7 +182,8 @@ public interface LockService extends AutoCloseable {
     List<String> list(String directory) throws InterruptedException;
 
     /**
-     * Deletes a file or an empty directory. If somebody holds the lock of that name, the lock is lost.
+     * Deletes a file or an empty directory. The lock of that name stays, with its holders and waiters. A cell before version 11
+     * ends it.
      *
      * @return false if the file or directory did not exist
      * @throws VersionMismatchException if a condition of the options does not hold

@@ -150,7 +150,13 @@ public enum Feature {
     FORCED_TOKENS(10, Feature.NO_RULES, Start.AFTER_FINISH),
 
     /** A call can ask for the files view, in which a node that exists only for locks is missing. */
-    FILES_VIEW(10, Feature.NO_RULES, Start.AFTER_FINISH);
+    FILES_VIEW(10, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /** In the files view, a deletion leaves the lock, and a new file at a locked name gets the present ACLs of its directory. */
+    LOCKS_OUTLAST_FILES(11, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /** A caller joins the implicit session of a lock only if it says the same about itself as the first one. */
+    COMPARED_CALLERS(11, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

@@ -9,7 +9,7 @@ public final class Version {
     public static final int FIRST = 1;
 
     /** The version of this program. */
-    public static final int CURRENT = 10;
+    public static final int CURRENT = 11;
 
     /** Versions are stored in spare bits, see {@link WireWriter#marked}. */
     public static final int HIGHEST = 63;

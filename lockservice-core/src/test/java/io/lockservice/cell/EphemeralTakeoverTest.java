@@ -102,7 +102,7 @@ final class EphemeralTakeoverTest {
 
     @Test
     void beforeTheFinishOfTheUpgradeTheOwnerStays() {
-        teams = Teams.ofVersion8();
+        teams = Teams.ofVersion(8);
         teams.may(A, ephemeral(Condition.NONE));
         afterRestart(ephemeral(Condition.NONE));
         assertEquals(Teams.session(A), owner());

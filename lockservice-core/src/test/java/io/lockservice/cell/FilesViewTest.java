@@ -38,18 +38,7 @@ final class FilesViewTest {
     private Teams teams = Teams.closed();
 
     private Reply ask(String principal, Request request) {
-        Reply reply =
-                teams.ask(new ClientCall(request, principal, Teams.session(principal), null, null).withFilesView(true));
-        StateMachine machine = teams.cell.machine;
-        StateInvariants.check(machine);
-        assertEquals(
-                machine.digest(),
-                StateMachine.restore(
-                                TestCell.CELL,
-                                TestCell.MAX_CONTENT_BYTES,
-                                TestCell.records(machine).iterator())
-                        .digest());
-        return reply;
+        return teams.askInView(principal, request);
     }
 
     private Sequencer lock(String path) {
@@ -176,7 +165,8 @@ final class FilesViewTest {
     void theDeletionOfATreeStillRespectsTheLocksOfOthers() {
         lock("a/b");
         ask(B, create("a/file", false));
-        assertFailed(ProblemCode.PERMISSION_DENIED, ask(B, new Request.DeleteNode(name("a"), true, Condition.NONE)));
+        assertFailed(ProblemCode.NOT_EMPTY, ask(B, Teams.delete("a", true)));
+        teams.mayNot(B, Teams.delete("a", true));
     }
 
     @Test
@@ -191,7 +181,7 @@ final class FilesViewTest {
 
     @Test
     void theViewBeginsWithTheFinishOfTheUpgrade() {
-        teams = Teams.ofVersion8();
+        teams = Teams.ofVersion(8);
         lock("a");
         assertInstanceOf(Reply.Node.class, ask(A, new Request.ReadFile(name("a"))));
         assertFailed(ProblemCode.GENERATION_MISMATCH, ask(A, create("a", false)));

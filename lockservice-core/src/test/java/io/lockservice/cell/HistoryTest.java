@@ -259,7 +259,7 @@ final class HistoryTest {
 
     @Test
     void theLastProtectionCountsAlsoBeforeTheFinishAndIfTheNameIsUsedAgain() {
-        teams = Teams.ofVersion8();
+        teams = Teams.ofVersion(8);
         begin();
         put(A, "config/a/deleted-early", "secret");
         long open = put(A, "config/a/db", "secret");

@@ -24,6 +24,8 @@ import io.lockservice.api.history.Moment;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Node;
 import io.lockservice.request.ImplicitSession;
+import io.lockservice.request.LockCaller;
+import io.lockservice.request.SessionOrigin;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
@@ -242,6 +244,11 @@ public final class RandomCalls {
     }
 
     private Request.Write openSession() {
+        if (ImplicitSession.is(own) && oneIn(2)) {
+            LockCaller caller = new LockCaller(any(List.of(LockMode.values())), "", 0, "");
+            return new Request.OpenSession(
+                    own, "client", 1_000, SessionOrigin.stored(caller.metadata(), oneIn(2) ? null : "host", "address"));
+        }
         return new Request.OpenSession(
                 own, oneIn(5) ? "" : "client", 1_000, oneIn(2) ? Map.of() : Map.of("n", "1"), oneIn(2));
     }

@@ -1,7 +1,9 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
 import io.lockservice.api.Name;
+import io.lockservice.api.Request;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.ClusterVersion;
@@ -91,6 +93,18 @@ public final class RandomCommands {
             return machine.level().has(Feature.HISTORY)
                     ? forgetVersions()
                     : new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT));
+        }
+        if (hasFilesView && machine.level().has(Feature.LOCKS_OUTLAST_FILES) && oneIn(10)) {
+            // Few of the random names are locked.
+            List<Name> locked =
+                    machine.state().namespace().locksInUse(machine.root(), null).toList();
+            if (!locked.isEmpty()) {
+                Name name = locked.get(random.nextInt(locked.size()));
+                Request request = oneIn(2)
+                        ? new Request.WriteFile(name, TestCell.content("job"), Condition.NONE, true, false)
+                        : new Request.DeleteNode(name, oneIn(3), Condition.NONE);
+                return client(new ClientCall(request, oneIn(2) ? "alice" : ClientCall.ANONYMOUS, null, null, null));
+            }
         }
         if (hasTimerNotes && oneIn(20)) {
             return machine.level().has(Feature.TIMER_NOTES)

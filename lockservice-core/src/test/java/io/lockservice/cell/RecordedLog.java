@@ -67,6 +67,9 @@ record RecordedLog(List<Step> steps) {
             machine.apply(CommandCodec.decode(logged));
             out.bytes(logged).fixed64(machine.digest());
             List<String> work = unfinishedWork(machine);
+            if (hasOutlastingLock(machine)) {
+                work.add("a lock without its first node");
+            }
             if (i == count || !saved.containsAll(work)) {
                 saved.addAll(work);
                 List<Map.Entry<byte[], byte[]>> records = TestCell.records(machine);
@@ -75,6 +78,11 @@ record RecordedLog(List<Step> steps) {
             }
         }
         return out.toBytes();
+    }
+
+    static boolean hasOutlastingLock(StateMachine machine) {
+        return machine.state().namespace().nodes().stream()
+                .anyMatch(node -> node.lock().firstInstance() != 0);
     }
 
     /** The kinds of work that the state has left for later commands. */

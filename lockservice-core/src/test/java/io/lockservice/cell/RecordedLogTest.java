@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 final class RecordedLogTest {
     @ParameterizedTest
-    @ValueSource(ints = {1, 6, 7, 8, 9, 10})
+    @ValueSource(ints = {1, 6, 7, 8, 9, 10, 11})
     void commandsAndCheckpointsOfAReleaseGiveTheStateThatTheyGaveThen(int version) throws IOException {
         for (RecordedLog log : RecordedLog.of(version)) {
             StateMachine whole = new StateMachine(TestCell.CELL, RecordedLog.MAX_CONTENT_BYTES);
@@ -77,13 +77,16 @@ final class RecordedLogTest {
         Set<Integer> kinds = new TreeSet<>();
         Set<String> work = new TreeSet<>();
         boolean hasBlock = false;
+        boolean hasOutlastingLock = false;
         for (RecordedLog.Step step : steps()) {
             for (Map.Entry<byte[], byte[]> record : step.checkpoint()) {
                 kinds.add((int) record.getKey()[0]);
                 hasBlock |= StateRecords.isEventBlock(record.getKey());
             }
             if (!step.checkpoint().isEmpty()) {
-                work.addAll(RecordedLog.unfinishedWork(restored(step.checkpoint())));
+                StateMachine machine = restored(step.checkpoint());
+                work.addAll(RecordedLog.unfinishedWork(machine));
+                hasOutlastingLock |= RecordedLog.hasOutlastingLock(machine);
             }
         }
         assertEquals(
@@ -93,6 +96,7 @@ final class RecordedLogTest {
                         .collect(Collectors.toSet()),
                 kinds);
         assertTrue(hasBlock, "a block of events");
+        assertTrue(hasOutlastingLock, "a lock that has outlasted a deletion");
         assertEquals(
                 Set.of(
                         "rights of DeleteNode",

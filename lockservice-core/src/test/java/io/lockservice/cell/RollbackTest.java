@@ -211,7 +211,7 @@ final class RollbackTest {
 
     @Test
     void aMomentWithinALargeDeletionOfVersion8IsRefusedWithTheRightRevision() {
-        Teams old = Teams.ofVersion8();
+        Teams old = Teams.ofVersion(8);
         old.cell.apply(new Command.SetTime(1_000));
         old.cell.apply(new Command.Continue(500, 0));
         for (int i = 0; i < 1_200; i++) {

@@ -2,6 +2,7 @@ package io.lockservice.cell;
 
 import static io.lockservice.cell.TestCell.content;
 import static io.lockservice.cell.TestCell.name;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -50,9 +51,7 @@ final class Teams {
 
     /** A cell of version 7 with strict ACLs, whose members run this version and may still go back. */
     static Teams unfinished() {
-        Teams teams = new Teams(7);
-        teams.cell.apply(new Command.RaiseLevel(new ClusterVersion(Version.CURRENT, 7)));
-        return teams;
+        return ofVersion(7);
     }
 
     /** A cell that version 6 has founded, after its upgrade. */
@@ -62,16 +61,19 @@ final class Teams {
         return teams;
     }
 
-    /** A cell of version 8 whose members run this version and may still go back. */
-    static Teams ofVersion8() {
-        Teams teams = new Teams(8);
-        teams.cell.apply(new Command.RaiseLevel(new ClusterVersion(Version.CURRENT, 8)));
+    /** A cell of an earlier version whose members run this version and may still go back. */
+    static Teams ofVersion(int version) {
+        Teams teams = new Teams(version);
+        teams.cell.apply(new Command.RaiseLevel(new ClusterVersion(Version.CURRENT, version)));
         return teams;
     }
 
     /** Lets the operator make a write that may need chunks, and runs {@code between} before each of those. */
     void inChunks(Request request, Runnable between) {
-        ClientCall call = new ClientCall(request, OPERATOR, session(OPERATOR), null, null);
+        inChunks(new ClientCall(request, OPERATOR, session(OPERATOR), null, null), between);
+    }
+
+    void inChunks(ClientCall call, Runnable between) {
         lastCallId++;
         cell.apply(new Command.Client(
                 Feature.OWNERS.rules(), cell.machine.epoch(), new RequestId(2, 1, lastCallId, lastCallId), call));
@@ -96,6 +98,20 @@ final class Teams {
         return call.request() instanceof Request.Write
                 ? cell.call(Feature.OWNERS.rules(), call)
                 : cell.machine.query(call, Elapsed.UNKNOWN);
+    }
+
+    /** Asks in the files view, and then checks the state and its checkpoint. */
+    Reply askInView(String principal, Request request) {
+        Reply reply = ask(new ClientCall(request, principal, session(principal), null, null).withFilesView(true));
+        StateInvariants.check(cell.machine);
+        assertEquals(
+                cell.machine.digest(),
+                StateMachine.restore(
+                                TestCell.CELL,
+                                TestCell.MAX_CONTENT_BYTES,
+                                TestCell.records(cell.machine).iterator())
+                        .digest());
+        return reply;
     }
 
     Reply may(String principal, Request request) {

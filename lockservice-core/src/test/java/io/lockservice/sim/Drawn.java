@@ -8,6 +8,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.Coverage;
+import io.lockservice.api.event.Event;
 import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.acl.TeamRights;
@@ -21,6 +22,7 @@ import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
 import io.lockservice.request.ImplicitSession;
+import io.lockservice.request.LockCaller;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Observer;
@@ -190,6 +192,16 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(
                 Feature.FORCED_TOKENS,
                 request instanceof Request.ForceRelease force && !force.tokens().isEmpty());
+        use(
+                Feature.LOCKS_OUTLAST_FILES,
+                request instanceof Request.DeleteNode
+                        && applied.events().stream().anyMatch(each -> each.type() == Event.Type.NODE_CREATED));
+        use(
+                Feature.COMPARED_CALLERS,
+                request instanceof Request.OpenSession open
+                        && LockCaller.hashIn(open.metadata()) != null
+                        && applied.reply() instanceof Reply.Failed no
+                        && no.problem().code() == ProblemCode.IDEMPOTENCY_MISMATCH);
         use(Feature.RAISED_COUNTS, request instanceof Request.RaiseCounts);
         use(
                 Feature.HISTORY_NOTES,

@@ -104,6 +104,9 @@ public final class Simulation {
      */
     private static final long FIRST_READING = 100_000_000;
 
+    /** They come once more after this seed. There cells also begin with version 10, and some have scripts that share their keys. */
+    private static final long FIRST_WITH_JOBS = 2 * FIRST_READING;
+
     /** In these millions after {@link #FIRST_READING}, cells have observers. Each stands here as often as it should be drawn. */
     private static final List<Long> OBSERVER_MILLIONS = List.of(12L, 13L, 12L, 22L, 12L, 12L, 12L);
 
@@ -126,13 +129,14 @@ public final class Simulation {
     private Simulation(long wholeSeed, Trace trace) {
         seed = wholeSeed % FIRST_READING;
         boolean followersRead = seed != wholeSeed;
+        boolean mayHaveJobs = Math.abs(wholeSeed) > FIRST_WITH_JOBS;
         boolean hasObservers = followersRead && OBSERVER_MILLIONS.contains(Math.abs(seed) / MILLION);
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
         // A longer list would change the run of each seed. The other cells begin with the current version.
-        List<Integer> releases =
-                hasObservers ? List.of(9) : RELEASES.subList(0, followersRead ? 5 : isRestoring(seed) ? 4 : 2);
+        int known = mayHaveJobs ? 6 : followersRead ? 5 : isRestoring(seed) ? 4 : 2;
+        List<Integer> releases = RELEASES.subList(hasObservers ? RELEASES.indexOf(9) : 0, known);
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan, releases) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
@@ -213,6 +217,9 @@ public final class Simulation {
         if (followersRead && Math.abs(seed) % 11 == 4 && !plan.isForgetful()) {
             clients.addScripts(forPlan);
         }
+        if (mayHaveJobs && Math.abs(seed) % 5 == 1 && !plan.isForgetful()) {
+            clients.addJobs(forPlan);
+        }
         hasCopies = keepsCopies || plan.crowd().caches() > 0;
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
@@ -233,25 +240,26 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_READING + FIRST_RESTORING + number;
+        long seed = FIRST_WITH_JOBS + FIRST_RESTORING + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
     /** The same for the runs in which replicas return late and {@linkplain Plan#skippingLog skip the log}. */
     public static long skippingSeed(long number) {
-        long seed = FIRST_READING + FIRST_RESTORING + MILLION + number;
+        long seed = FIRST_WITH_JOBS + FIRST_RESTORING + MILLION + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
     /** The same for the runs {@linkplain #FIRST_OVER_SITES over sites}. */
     public static long siteSeed(long number) {
-        long seed = FIRST_READING + FIRST_OVER_SITES + number;
+        long seed = FIRST_WITH_JOBS + FIRST_OVER_SITES + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
     /** The same for the runs with observers. */
     public static long observerSeed(long number) {
-        long seed = FIRST_READING + MILLION * OBSERVER_MILLIONS.get((int) (number % OBSERVER_MILLIONS.size())) + number;
+        long seed =
+                FIRST_WITH_JOBS + MILLION * OBSERVER_MILLIONS.get((int) (number % OBSERVER_MILLIONS.size())) + number;
         return number % 2 == 0 ? -seed : seed;
     }
 

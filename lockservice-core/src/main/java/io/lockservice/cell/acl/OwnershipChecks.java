@@ -53,7 +53,7 @@ final class OwnershipChecks {
         Node node = rights.isStrictFor(call.principal()) ? state.namespace().find(name) : null;
         if (node == null) {
             return null;
-        } else if (isHeldByOthers(node.lock(), call)) {
+        } else if (!state.filesView().keepsLocks(call) && isHeldByOthers(node.lock(), call)) {
             return denied("another principal holds the lock of '" + name
                     + "', or its lock-delay runs; deleting the node would be a"
                     + " forced release, which is for operators. Acquire the lock first");

@@ -82,6 +82,11 @@ public final class Permissions {
                 || rights.isSecret(operation.node())) {
             problem = first(needed, right -> rights.denied(operation.node(), right, call.principal()));
         }
+        if (problem == null
+                && operation.request() instanceof Request.WriteFile
+                && state.filesView().appliesTo(call)) {
+            problem = rights.creationDenied(operation.node(), call.principal());
+        }
         if (problem == null) {
             problem = ownershipDenied(operation, operation.node(), call, false);
         }

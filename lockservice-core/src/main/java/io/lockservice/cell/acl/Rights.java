@@ -158,6 +158,21 @@ public final class Rights {
                 : new Problem(ProblemCode.PERMISSION_DENIED, why(name, right, principal));
     }
 
+    /** Why {@code principal} may not create a file in the files view, although the node of a lock would let it write; null if it may. */
+    @Nullable
+    Problem creationDenied(Name name, String principal) {
+        String acl = state.filesView().aclOf(name).write();
+        boolean isAllowed = acl == null
+                ? !isStrictFor(principal) || !name.isIn(NamedAcls.DIRECTORY)
+                : ClientCall.isOperator(principal) || files.lists(acl, principal);
+        return isAllowed
+                ? null
+                : new Problem(
+                        ProblemCode.PERMISSION_DENIED,
+                        "'" + principal + "' may not create '" + name
+                                + "', because it may not write its directory; ask an operator");
+    }
+
     private String why(Name name, Right right, String principal) {
         String verb = right.name().toLowerCase(Locale.ROOT);
         String acl = state.aclOf(name).of(right);

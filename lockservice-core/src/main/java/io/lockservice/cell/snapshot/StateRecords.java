@@ -99,6 +99,8 @@ public final class StateRecords {
     /** A bit in the same byte: the node's ledger follows even that, see {@link Feature#LEDGERS}. */
     private static final int HAS_LEDGER = 16;
 
+    private static final int HAS_FIRST_INSTANCE = 32;
+
     /** The key of a block of events is that of its first event, followed by a zero. */
     private static final int BLOCK_KEY_BYTES = 10;
 
@@ -158,7 +160,8 @@ public final class StateRecords {
                 | (hasActors ? HAS_ACTORS : 0)
                 | (hasCreator ? HAS_CREATOR : 0)
                 | (stamp.isKnown() ? HAS_STAMP : 0)
-                | (node.ledger() == null ? 0 : HAS_LEDGER));
+                | (node.ledger() == null ? 0 : HAS_LEDGER)
+                | (lock.firstInstance() == 0 ? 0 : HAS_FIRST_INSTANCE));
         value.tag(node.stay().number()).optionalText(node.owner());
         value.number(node.instance()).number(node.contentGeneration()).number(node.childGeneration());
         value.number(node.childCount()).number(node.modifiedRevision());
@@ -192,6 +195,9 @@ public final class StateRecords {
         for (Lock.Delay delay : lock.delays()) {
             Values.mode(value.text(delay.client()), delay.mode());
             value.number(delay.token()).number(delay.generation()).number(delay.delayMs());
+        }
+        if (lock.firstInstance() != 0) {
+            value.number(lock.firstInstance());
         }
         if (hasCreator) {
             value.text(node.creator());
@@ -528,7 +534,7 @@ public final class StateRecords {
     private static Node node(String path, WireReader in) {
         int kind = in.tag();
         Node.Stay stay = stay(in.tag());
-        if (kind > (DIRECTORY | HAS_ACTORS | HAS_CREATOR | HAS_STAMP | HAS_LEDGER)) {
+        if (kind > (DIRECTORY | HAS_ACTORS | HAS_CREATOR | HAS_STAMP | HAS_LEDGER | HAS_FIRST_INSTANCE)) {
             throw new WireException("unknown kind of node: " + kind);
         }
         boolean directory = (kind & DIRECTORY) != 0;
@@ -555,7 +561,7 @@ public final class StateRecords {
                 childGeneration,
                 childCount,
                 modifiedRevision,
-                lock(in, hasActors),
+                lock(in, hasActors, (kind & HAS_FIRST_INSTANCE) != 0),
                 acl,
                 aclGeneration,
                 (kind & HAS_CREATOR) == 0 ? SessionOwner.ANONYMOUS : in.text(),
@@ -563,7 +569,7 @@ public final class StateRecords {
                 (kind & HAS_LEDGER) == 0 ? null : LedgerFields.ledger(in));
     }
 
-    private static Lock lock(WireReader in, boolean hasActors) {
+    private static Lock lock(WireReader in, boolean hasActors, boolean hasFirstInstance) {
         long generation = in.number();
         List<Lock.Hold> holders = Fields.list(
                 in,
@@ -573,7 +579,7 @@ public final class StateRecords {
         List<Lock.Ended> ended = Fields.list(in, StateRecords::ended);
         List<Lock.Delay> delays =
                 Fields.list(in, r -> new Lock.Delay(r.text(), Values.mode(r), r.number(), r.number(), r.number()));
-        Lock lock = new Lock(generation, holders, queue, ended, delays);
+        Lock lock = new Lock(generation, holders, queue, ended, delays, hasFirstInstance ? in.number() : 0);
         return lock.isNew() ? Lock.NEW : lock;
     }
 

@@ -6,6 +6,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
+import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.request.NameRange;
@@ -32,6 +33,27 @@ public final class FilesView {
     /** Reads wait for the feature too, or a program would find no file and yet fail to create it. A handle always has its node. */
     public boolean appliesTo(ClientCall call) {
         return call.filesView() && call.handle() == null && state.has(Feature.FILES_VIEW);
+    }
+
+    /** Whether a deletion by this call leaves the lock of its node. */
+    public boolean keepsLocks(ClientCall call) {
+        return appliesTo(call) && state.has(Feature.LOCKS_OUTLAST_FILES);
+    }
+
+    /**
+     * The ACLs that a name has after a write in the view at or below it. What the node of a lock has only inherited may be outdated, so it
+     * inherits again. ACLs that were set on it stay.
+     */
+    public Acl aclOf(Name name) {
+        Node node = state.namespace().find(name);
+        Name above = node == null || node.isForLocks() ? state.namespace().inheritsFrom(name) : null;
+        if (above == null || !state.has(Feature.LOCKS_OUTLAST_FILES)) {
+            return state.aclOf(name);
+        }
+        Acl inherited = state.rules().inherited(name, aclOf(above));
+        return node == null || node.aclGeneration() == 0
+                ? inherited
+                : node.acl().orElse(inherited);
     }
 
     /** The node as the call sees it; null if it is missing. */

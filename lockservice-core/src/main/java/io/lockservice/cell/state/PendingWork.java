@@ -69,9 +69,9 @@ public final class PendingWork {
         return size > 0 && state.namespace().lastIn(range, null, size + 1).size() > size;
     }
 
-    /** Whether the deletion of a node and all below it is done in chunks. Each holder and waiter counts as much as a node. */
-    public boolean isLargeDeletion(Node top) {
-        return chunkSize() > 0 && deletionWork(top) > chunkSize();
+    /** Whether the deletion of a node and all below it is done in chunks. Each holder and waiter that it ends counts as a node. */
+    public boolean isLargeDeletion(Node top, boolean keepsLock) {
+        return chunkSize() > 0 && deletionWork(top) - (keepsLock ? top.lock().users() : 0) > chunkSize();
     }
 
     /** Stops counting once it is more than a chunk. */

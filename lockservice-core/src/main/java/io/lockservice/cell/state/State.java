@@ -205,7 +205,7 @@ public final class State {
                 String readAcl = before.getOrDefault(name, Optional.empty())
                         .map(was -> was.acl().read())
                         .orElse(null);
-                if (readAcl != null && !readAcl.equals(aclOf(name).read())) {
+                if (readAcl != null && !readAcl.equals(filesView.aclOf(name).read())) {
                     history.protect(name, readAcl, now.revision(), rules);
                 }
             }
@@ -296,13 +296,18 @@ public final class State {
                         rules.inherited(name, parent.acl()),
                         change.creator(),
                         Stamp.created(change.timeMs(), change.author()));
+        link(node, parent, change);
+        return node;
+    }
+
+    private void link(Node node, Node parent, Change change) {
+        Name name = node.name();
         namespace.put(node);
         namespace.put(parent.withChildren(1, change.revision()));
         if (node.owner() != null) {
             sessions.of(node.owner()).ephemerals().add(name);
         }
         change.event(Event.Type.NODE_CREATED, name, null, 0);
-        return node;
     }
 
     /**
@@ -310,10 +315,23 @@ public final class State {
      * no owner and was kept only by this child.
      */
     public void remove(Node node, Change change) {
+        loseHolds(node, InvalidSequencer.NODE_DELETED, change);
+        losePlaces(node.name(), node.lock().queue(), change);
+        removeIfForsaken(unlink(node, change).name(), change);
+    }
+
+    /** Removes a node without children, and gives its lock to a new one. So all but the lock's users see an ordinary deletion. */
+    public void removeButKeepLock(Node node, Change change) {
+        Name name = node.name();
+        Node parent = unlink(node, change);
+        Stamp created = Stamp.created(change.timeMs(), change.author());
+        link(node.successorForLock(change.instanceFor(name), inheritedAcl(name), created), parent, change);
+    }
+
+    /** Takes a node out of its parent, and returns that. */
+    private Node unlink(Node node, Change change) {
         Name name = node.name();
         Check.that(node.childCount() == 0, "only a node without children can go");
-        loseHolds(node, InvalidSequencer.NODE_DELETED, change);
-        losePlaces(name, node.lock().queue(), change);
         if (node.owner() != null) {
             sessions.of(node.owner()).ephemerals().remove(name);
         }
@@ -322,7 +340,7 @@ public final class State {
         Name above = Check.present(name.parent(), "the root never goes");
         Node parent = namespace.at(above).withChildren(-1, change.revision());
         namespace.put(parent);
-        removeIfForsaken(above, change);
+        return parent;
     }
 
     private void losePlaces(Name name, List<Lock.Waiting> places, Change change) {
@@ -514,7 +532,7 @@ public final class State {
     @Nullable
     public InvalidSequencer whyInvalid(Sequencer sequencer) {
         Node node = namespace.find(new Name(sequencer.name()));
-        if (node == null || node.instance() != sequencer.instance()) {
+        if (node == null || node.lockInstance() != sequencer.instance()) {
             InvalidSequencer known = endedHolds.reasonOf(sequencer.token());
             return known == null ? InvalidSequencer.NODE_DELETED : known;
         }

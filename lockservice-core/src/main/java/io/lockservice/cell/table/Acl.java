@@ -29,6 +29,14 @@ public record Acl(
         return of(acls.read(), acls.write(), acls.change());
     }
 
+    /** These ACLs, and those of {@code other} for each right that has none here. */
+    public Acl orElse(Acl other) {
+        return of(
+                read == null ? other.read : read,
+                write == null ? other.write : write,
+                change == null ? other.change : change);
+    }
+
     /** These ACLs as those of {@code name}. */
     public NamedAcls at(Name name) {
         return new NamedAcls(name, read, write, change);

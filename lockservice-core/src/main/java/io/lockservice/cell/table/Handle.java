@@ -33,6 +33,11 @@ public record Handle(
         events = List.copyOf(events);
     }
 
+    /** Whether {@code node} has the lock of the node that was opened. A lock can outlast a deletion. */
+    public boolean isForLockOf(Node node) {
+        return instance >= node.lockInstance();
+    }
+
     /** The handle as clients see it. */
     public Reply.HandleState view() {
         return new Reply.HandleState(id, name.path(), instance, modes, events);

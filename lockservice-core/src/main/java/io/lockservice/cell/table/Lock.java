@@ -20,13 +20,20 @@ import org.jspecify.annotations.Nullable;
  * @param queue in the order in which the entries will be granted
  * @param ended how the last {@link #ENDED_KEPT} holds of this generation ended
  * @param delays holds whose sessions expired; while there is one, nobody gets the lock
+ * @param firstInstance 0, unless the lock has outlasted a deletion. Then the instance of its first node, which its sequencers go on naming
  */
-public record Lock(long generation, List<Hold> holders, List<Waiting> queue, List<Ended> ended, List<Delay> delays) {
+public record Lock(
+        long generation,
+        List<Hold> holders,
+        List<Waiting> queue,
+        List<Ended> ended,
+        List<Delay> delays,
+        long firstInstance) {
     /** How many ended holds a lock remembers. Older ones are reported as released. */
     public static final int ENDED_KEPT = 16;
 
     /** The lock of a new node. */
-    public static final Lock NEW = new Lock(0, List.of(), List.of(), List.of(), List.of());
+    public static final Lock NEW = new Lock(0, List.of(), List.of(), List.of(), List.of(), 0);
 
     /** Long lists become a {@link IndexedList}. */
     public Lock {
@@ -205,21 +212,22 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     public Lock withHold(Hold hold) {
         return isFree()
-                ? new Lock(generation + 1, List.of(hold), queue, List.of(), delays)
-                : new Lock(generation, IndexedList.with(holders, hold), queue, ended, delays);
+                ? new Lock(generation + 1, List.of(hold), queue, List.of(), delays, firstInstance)
+                : new Lock(generation, IndexedList.with(holders, hold), queue, ended, delays, firstInstance);
     }
 
     public Lock withoutHold(Hold hold, InvalidSequencer reason) {
         List<Ended> known = new ArrayList<>(ended);
         known.add(new Ended(hold.token(), reason));
-        return new Lock(generation, IndexedList.without(holders, hold.key()), queue, newest(known), delays);
+        return new Lock(
+                generation, IndexedList.without(holders, hold.key()), queue, newest(known), delays, firstInstance);
     }
 
     /** Ends all holds at once. */
     public Lock withoutHolds(InvalidSequencer reason) {
         List<Ended> known = new ArrayList<>(ended);
         holders.forEach(hold -> known.add(new Ended(hold.token(), reason)));
-        return new Lock(generation, List.of(), queue, newest(known), delays);
+        return new Lock(generation, List.of(), queue, newest(known), delays, firstInstance);
     }
 
     private static List<Ended> newest(List<Ended> known) {
@@ -227,11 +235,11 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     }
 
     public Lock withDelay(Delay delay) {
-        return new Lock(generation, holders, queue, ended, IndexedList.with(delays, delay));
+        return new Lock(generation, holders, queue, ended, IndexedList.with(delays, delay), firstInstance);
     }
 
     public Lock withoutDelay(Delay delay) {
-        return new Lock(generation, holders, queue, ended, IndexedList.without(delays, delay.key()));
+        return new Lock(generation, holders, queue, ended, IndexedList.without(delays, delay.key()), firstInstance);
     }
 
     public @Nullable Delay delayOf(long token) {
@@ -240,17 +248,21 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     /** Adds an entry at the end of the queue, or replaces that of its session. */
     public Lock withPlace(Waiting place) {
-        return new Lock(generation, holders, IndexedList.with(queue, place), ended, delays);
+        return new Lock(generation, holders, IndexedList.with(queue, place), ended, delays, firstInstance);
     }
 
     public Lock withoutPlace(Waiting place) {
-        return new Lock(generation, holders, IndexedList.without(queue, place.key()), ended, delays);
+        return new Lock(generation, holders, IndexedList.without(queue, place.key()), ended, delays, firstInstance);
+    }
+
+    Lock withFirstInstance(long instance) {
+        return new Lock(generation, holders, queue, ended, delays, instance);
     }
 
     /** Raises the generation to {@code number} and forgets how earlier holds ended. The lock must not be in use. */
     public Lock risenTo(long number) {
         Check.that(!isInUse(), "the holders and waiters of a lock have to go first");
-        return new Lock(number, List.of(), List.of(), List.of(), List.of());
+        return new Lock(number, List.of(), List.of(), List.of(), List.of(), 0);
     }
 
     /**
@@ -272,7 +284,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         return isNew() ? 0 : 150 + 28L * ended.size();
     }
 
-    /** Why the sequencer is not valid; null if it is. It must be for this instance of the node. */
+    /** Why the sequencer is not valid; null if it is. It must name the {@link Node#lockInstance}. */
     @Nullable
     public InvalidSequencer whyInvalid(Sequencer sequencer) {
         if (generation > sequencer.lockGeneration()) {

@@ -178,6 +178,19 @@ public record Node(
         return draft.toNode();
     }
 
+    /**
+     * The new, empty file that carries the lock on after this node's deletion. It has the same ACLs and creator, so that the users of the lock
+     * keep their rights, and no quota grows.
+     *
+     * @param inherited the ACLs that a new node of this name would get
+     */
+    public Node successorForLock(long newInstance, Acl inherited, Stamp created) {
+        Draft draft = new Draft(lockFile(name, true, newInstance).inheriting(acl, creator, created));
+        draft.lock = lock.withFirstInstance(lockInstance());
+        draft.aclGeneration = acl.equals(inherited) ? 0 : aclGeneration;
+        return draft.toNode();
+    }
+
     /** Whether this node exists only for a lock on it or below it. */
     public boolean isForLocks() {
         return stay == Stay.FOR_LOCKS || (ephemeral() && stat().onlyLocked());
@@ -300,11 +313,16 @@ public record Node(
         return draft.toNode();
     }
 
+    /** The instance in the sequencers of this node's lock. */
+    public long lockInstance() {
+        return lock.firstInstance() == 0 ? instance : lock.firstInstance();
+    }
+
     /** A hold of this node's lock as clients see it. */
     public Grant grant(Lock.Hold hold) {
-        Sequencer sequencer = new Sequencer(name.path(), hold.mode(), instance, lock.generation(), hold.token());
+        Sequencer sequencer = new Sequencer(name.path(), hold.mode(), lockInstance(), lock.generation(), hold.token());
         return new Grant(
-                name.path(), hold.mode(), hold.session(), sequencer, hold.token(), lock.generation(), instance);
+                name.path(), hold.mode(), hold.session(), sequencer, hold.token(), lock.generation(), lockInstance());
     }
 
     public Stat stat() {
@@ -430,6 +448,9 @@ public record Node(
         }
         for (Lock.Ended each : lock.ended()) {
             hash.add(each.token()).add(each.reason().label());
+        }
+        if (lock.firstInstance() != 0) {
+            hash.add(lock.firstInstance());
         }
         addKnown(creator, hash);
         stamp.addTo(hash);

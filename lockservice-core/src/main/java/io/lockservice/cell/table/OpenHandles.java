@@ -128,7 +128,7 @@ public final class OpenHandles implements Table {
         return at(node.name()).stream().anyMatch(handle -> handle.instance() == node.instance());
     }
 
-    /** Whether the session has opened this instance of the node for locking. */
+    /** Whether the session has a handle that was opened for this lock. */
     public boolean mayLock(String session, @Nullable Node node) {
         TreeMap<String, Handle> all = node == null ? null : byName.get(node.name());
         // An id is the session, a dot and digits. The slash comes after the dot.
@@ -136,7 +136,7 @@ public final class OpenHandles implements Table {
                 && all != null
                 && all.subMap(session + ".", session + "/").values().stream()
                         .anyMatch(handle -> handle.id().session().equals(session)
-                                && handle.instance() == node.instance()
+                                && handle.isForLockOf(node)
                                 && handle.modes().contains(HandleMode.LOCK));
     }
 

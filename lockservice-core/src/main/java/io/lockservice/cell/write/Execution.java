@@ -320,7 +320,8 @@ public final class Execution {
             case CREATE_FILE, UPDATE_FILE, RAISE_COUNTS -> edits.edit((Request.Edit) request, call.session(), change);
             case REGISTER -> nodes.register((Request.Register) request, sessionOf(call), change);
             case MAKE_DIRECTORY -> nodes.makeDirectory((Request.MakeDirectory) request, call.session(), change);
-            case DELETE_NODE -> nodes.delete((Request.DeleteNode) request, change);
+            case DELETE_NODE ->
+                nodes.delete((Request.DeleteNode) request, state.filesView().keepsLocks(call), change);
             case SET_ACL, SET_ACL_OF_TREE -> acls.set((Request.SetAcl) request, change);
             case SET_ACL_RULE -> acls.setRule(((Request.SetAclRule) request).rule(), change);
             case REMOVE_ACL_RULE -> acls.removeRule(((Request.RemoveAclRule) request).name(), change);

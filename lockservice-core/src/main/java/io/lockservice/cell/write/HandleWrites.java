@@ -112,19 +112,27 @@ final class HandleWrites {
                     "handle", "the handle is one of '" + handle.name() + "', not of '" + name + "'; open that node");
         }
         Node node = state.namespace().find(name);
-        if (node == null || node.instance() != handle.instance()) {
+        List<HandleMode> needed = needed(Footprint.operation(call.request()));
+        if (node == null || !reaches(handle, node, needed)) {
             return new Problem(
                     ProblemCode.NO_SUCH_NODE,
                     "the node '" + name + "' that was opened has been deleted" + (node == null ? "" : ", and made anew")
                             + "; open it again");
         }
-        List<HandleMode> needed = needed(Footprint.operation(call.request()));
         return handle.modes().stream().anyMatch(needed::contains)
                 ? null
                 : new Problem(
                         ProblemCode.PERMISSION_DENIED,
                         "the handle was not opened for that; open the node with the mode '"
                                 + needed.get(0).label() + "'");
+    }
+
+    /** The handle of a deleted node still serves its session's hold or wait, which could otherwise be neither continued nor ended. */
+    private boolean reaches(Handle handle, Node node, List<HandleMode> needed) {
+        return node.instance() == handle.instance()
+                || (needed.contains(HandleMode.LOCK)
+                        && handle.isForLockOf(node)
+                        && state.sessions().of(handle.id().session()).hasOrAwaitsLock(node.name()));
     }
 
     /** The request with the lock-delay of the call's handle, unless the request has its own. */

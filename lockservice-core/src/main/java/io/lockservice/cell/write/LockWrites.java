@@ -83,7 +83,7 @@ final class LockWrites {
                 && !clientName.isEmpty()
                 && client.equals(delay.client())
                 && node.name().path().equals(sequencer.name())
-                && node.instance() == sequencer.instance()
+                && node.lockInstance() == sequencer.instance()
                 && delay.mode() == sequencer.mode()
                 && delay.generation() == sequencer.lockGeneration();
         return matchesSequencer ? delay : null;

@@ -16,9 +16,12 @@ import io.lockservice.cell.compat.ConfiguredSizes;
 import io.lockservice.cell.read.Queries;
 import io.lockservice.cell.state.Change;
 import io.lockservice.cell.state.State;
+import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
+import io.lockservice.request.NameRange;
 import io.lockservice.wire.Feature;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +119,7 @@ public final class NodeWrites {
         if (obstacle != null) {
             return failed(obstacle);
         }
+        inheritAgain(name, change);
         keepAsDirectories(name.parent(), change);
         String owner = request.ephemeral() ? session : null;
         if (locked == null) {
@@ -123,7 +127,7 @@ public final class NodeWrites {
         } else if (owner != null) {
             state.sessions().of(owner).ephemerals().add(name);
         }
-        Node file = inView(locked.asLockFile(), owner);
+        Node file = inView(state.namespace().at(name).asLockFile(), owner);
         return new Reply.Written(rewritten(file, request.content(), change).stat(), true);
     }
 
@@ -131,19 +135,38 @@ public final class NodeWrites {
         return owner == null ? file.permanent() : file.ownedBy(owner, Node.Stay.EPHEMERAL_CONTENT);
     }
 
-    /** Turns the nodes of locks into permanent directories, from {@code lowest} up to the first other node. */
-    private void keepAsDirectories(@Nullable Name lowest, Change change) {
+    /** The nodes of locks from {@code lowest} up to the first other node. */
+    private List<Node> nodesOfLocks(@Nullable Name lowest) {
+        List<Node> found = new ArrayList<>();
         for (Name at = lowest; at != null; at = at.parent()) {
             Node node = state.namespace().find(at);
-            if (node == null) {
-                continue;
-            } else if (!node.isForLocks()) {
-                return;
+            if (node != null && !node.isForLocks()) {
+                break;
+            } else if (node != null) {
+                found.add(node);
             }
+        }
+        return found;
+    }
+
+    /** The ACLs of a directory may have changed since a lock in it was taken. */
+    private void inheritAgain(Name name, Change change) {
+        for (Node node : nodesOfLocks(name)) {
+            Acl acl = state.filesView().aclOf(node.name());
+            if (!acl.equals(node.acl())) {
+                state.namespace().put(node.withAcl(acl, change.revision()));
+                change.event(Event.Type.ACL_CHANGED, node.name(), null, 0);
+            }
+        }
+    }
+
+    /** Turns the nodes of locks into permanent directories, from {@code lowest} up to the first other node. */
+    private void keepAsDirectories(@Nullable Name lowest, Change change) {
+        for (Node node : nodesOfLocks(lowest)) {
             state.namespace().put(node.asDirectory(change.revision()));
             if (!node.isDirectory()) {
                 // Watchers outside the view know it as a file.
-                change.event(Event.Type.CONTENT_CHANGED, at, null, 0);
+                change.event(Event.Type.CONTENT_CHANGED, node.name(), null, 0);
             }
         }
     }
@@ -241,7 +264,8 @@ public final class NodeWrites {
         return new Reply.Written(state.create(name, node, change).stat(), true);
     }
 
-    Reply delete(Request.DeleteNode request, Change change) {
+    /** With {@code keepsLocks}, the lock of the node stays, and one below it stops the deletion. */
+    Reply delete(Request.DeleteNode request, boolean keepsLocks, Change change) {
         Name name = request.name();
         if (state.namespace().isRoot(name)) {
             return failed(Problem.badField("name", "the root directory of a cell cannot be deleted"));
@@ -258,29 +282,40 @@ public final class NodeWrites {
             return failed(new Problem(
                     ProblemCode.NOT_EMPTY,
                     "'" + name + "' is not empty" + count + "; delete what is in it first, or use recursive=true"));
+        } else if (keepsLocks
+                && node.childCount() > 0
+                && state.namespace().locksInUse(name, name).findAny().isPresent()) {
+            return failed(new Problem(
+                    ProblemCode.NOT_EMPTY,
+                    "a lock below '" + name
+                            + "' is in use; release it first, or end it by a deletion outside the files view"));
         }
         Problem obstacle = mismatch(request.condition(), name, node);
         if (obstacle != null) {
             return failed(obstacle);
         }
-        if (change.isWhole() && state.pendingWork().isLargeDeletion(node)) {
+        if (change.isWhole() && state.pendingWork().isLargeDeletion(node, keepsLocks)) {
             change.leaveTree();
-        } else if (node.childCount() == 0) {
-            state.remove(node, change);
-        } else {
-            removeAll(state.namespace().subtree(name), change);
+            return new Reply.Done();
+        } else if (node.childCount() > 0) {
+            removeAll(state.namespace().lastIn(NameRange.below(name), null, Integer.MAX_VALUE), change);
         }
+        remove(name, keepsLocks, change);
         return new Reply.Done();
     }
 
     /** Removes nodes. Children must come before their parents. */
     void removeAll(List<Name> names, Change change) {
-        for (Name each : names) {
-            // An ephemeral directory without an owner was already removed with its last child.
-            Node doomed = state.namespace().find(each);
-            if (doomed != null) {
-                state.remove(doomed, change);
-            }
+        names.forEach(name -> remove(name, false, change));
+    }
+
+    /** Removes a node without children. An ephemeral directory without an owner was already removed with its last child. */
+    void remove(Name name, boolean keepsLock, Change change) {
+        Node doomed = state.namespace().find(name);
+        if (doomed != null && keepsLock && doomed.lock().isInUse()) {
+            state.removeButKeepLock(doomed, change);
+        } else if (doomed != null) {
+            state.remove(doomed, change);
         }
     }
 

@@ -8,6 +8,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.api.TracedNote;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.state.Change;
@@ -21,6 +22,8 @@ import io.lockservice.cell.table.SessionResources;
 import io.lockservice.check.Check;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.ImplicitSession;
+import io.lockservice.request.LockCaller;
+import io.lockservice.request.SessionOrigin;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,8 +56,49 @@ final class SessionWrites {
             return new Reply.Failed(new Problem(
                     ProblemCode.IDEMPOTENCY_MISMATCH,
                     "the key is in use with another leaseMs or client; use a new key"));
+        } else if (state.has(Feature.COMPARED_CALLERS) && isOfAnotherCaller(session, request)) {
+            return new Reply.Failed(
+                    new Problem(
+                            ProblemCode.IDEMPOTENCY_MISMATCH,
+                            "the key is in use with another note, host, actor, mode or lockDelayMs; give each run a random key of its own"));
         }
         return new Reply.SessionOpened(session.id(), session.client(), session.leaseMs(), session.leaseMs());
+    }
+
+    /**
+     * The address does not count, because a retry may come through another proxy. A retry may also add the host, which {@code lockctl} learns
+     * late on some systems.
+     */
+    private boolean isOfAnotherCaller(Session session, Request.OpenSession request) {
+        String asking = LockCaller.hashIn(request.metadata());
+        if (asking == null) {
+            return false;
+        }
+        String first = callerOf(session);
+        String host = SessionOrigin.in(session.metadata()).host();
+        return (first != null && !first.equals(asking))
+                || (host != null
+                        && !host.equals(SessionOrigin.in(request.metadata()).host()));
+    }
+
+    /** The hash of a session's {@link LockCaller}. Version 10 has stored none, but the hold or wait tells it. Null if there is neither. */
+    private @Nullable String callerOf(Session session) {
+        String stored = LockCaller.hashIn(session.metadata());
+        Optional<Name> name = state.sessions().of(session.id()).last();
+        if (stored != null || name.isEmpty()) {
+            return stored;
+        }
+        Lock lock = state.namespace().at(name.get()).lock();
+        Lock.Hold hold = lock.holdOf(session.id());
+        Lock.Waiting place = lock.placeOf(session.id());
+        if (hold != null) {
+            return new LockCaller(hold.mode(), TracedNote.parse(hold.note()).note(), hold.delayMs(), hold.actor())
+                    .hash();
+        }
+        return place == null
+                ? null
+                : new LockCaller(place.mode(), TracedNote.parse(place.note()).note(), place.delayMs(), place.actor())
+                        .hash();
     }
 
     /**

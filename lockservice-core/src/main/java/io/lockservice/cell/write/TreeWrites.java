@@ -50,7 +50,7 @@ final class TreeWrites {
         if (tree.deletes() && state.has(Feature.HISTORY_NOTES)) {
             change.deleteChunkOf(tree.range().top());
         }
-        if (tree.deletes() && evicts(reached == null ? tree.range().top() : reached, change)) {
+        if (tree.deletes() && evicts(tree, reached == null ? tree.range().top() : reached, change)) {
             return null;
         } else if (tree.isAllowed()) {
             change(tree.operation(), chunk, change);
@@ -70,26 +70,32 @@ final class TreeWrites {
             return null;
         }
         state.trees().remove(tree);
-        return finish(tree.operation(), change);
+        return finish(tree, change);
     }
 
     /** Takes a chunk of the holders and waiters from a node that has too many to be removed. Returns whether it is such a node. */
-    private boolean evicts(Name name, Change change) {
-        Node crowded = crowded(name);
+    private boolean evicts(Tree tree, Name name, Change change) {
+        Node crowded = crowded(tree, name);
         if (crowded != null) {
             state.evict(crowded, change);
         }
         return crowded != null;
     }
 
-    private @Nullable Node crowded(Name name) {
-        Node node = state.namespace().find(name);
+    private @Nullable Node crowded(Tree tree, Name name) {
+        Node node = name.equals(tree.range().top()) && keepsLock(tree)
+                ? null
+                : state.namespace().find(name);
         return node != null && state.pendingWork().isCrowded(node) ? node : null;
+    }
+
+    private boolean keepsLock(Tree tree) {
+        return state.filesView().keepsLocks(tree.command().call());
     }
 
     private boolean hasMore(Tree tree, Name reached) {
         return !state.namespace().lastIn(tree.range(), reached, 1).isEmpty()
-                || (tree.deletes() && crowded(tree.range().top()) != null);
+                || (tree.deletes() && crowded(tree, tree.range().top()) != null);
     }
 
     private void change(Operation operation, List<Name> chunk, Change change) {
@@ -103,10 +109,11 @@ final class TreeWrites {
         }
     }
 
-    private Reply finish(Operation operation, Change change) {
+    private Reply finish(Tree tree, Change change) {
+        Operation operation = tree.operation();
         NamedAcls set = operation.acls();
         if (set == null) {
-            nodes.removeAll(List.of(operation.node()), change);
+            nodes.remove(operation.node(), keepsLock(tree), change);
         }
         return set == null || operation.does(Action.CHANGE_RULES) ? new Reply.Done() : acls.setTop(set, change);
     }

@@ -6,8 +6,10 @@ import io.lockservice.api.Sequencer;
 import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Trace;
+import io.lockservice.sim.invariant.CallersShareNoLock;
 import io.lockservice.sim.invariant.ImplicitSessionsEnd;
 import io.lockservice.sim.invariant.Invariants;
+import io.lockservice.sim.invariant.LocksOutlastFiles;
 import io.lockservice.sim.invariant.PastIsRightOrGone;
 import io.lockservice.sim.invariant.TimersKept;
 import io.lockservice.sim.invariant.VersionKept;
@@ -85,6 +87,7 @@ public final class Clients {
     private final List<TimerClient> timers = new ArrayList<>();
     private final List<FleetClient> fleets = new ArrayList<>();
     private final List<ScriptClient> scripts = new ArrayList<>();
+    private final List<JobClient> jobs = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -203,6 +206,15 @@ public final class Clients {
         }
     }
 
+    /** Adds scripts that share their keys, and delete the file of their lock. */
+    public void addJobs(SplittableRandom random) {
+        world.invariants().log().add(new LocksOutlastFiles());
+        world.invariants().log().add(new CallersShareNoLock());
+        for (String name : List.of("j1", "j2", "j3")) {
+            jobs.add(new JobClient(name, caller(name, random), random.split(), world.times()));
+        }
+    }
+
     /** Adds a client that reads in bursts. */
     public void addFleet(SplittableRandom random) {
         fleets.add(new FleetClient(caller("fleet", random), random.split(), world.times()));
@@ -237,6 +249,7 @@ public final class Clients {
         timers.forEach(TimerClient::start);
         fleets.forEach(FleetClient::start);
         scripts.forEach(ScriptClient::start);
+        jobs.forEach(JobClient::start);
         auditor.start();
     }
 
@@ -262,6 +275,7 @@ public final class Clients {
         histories.forEach(HistoryClient::silence);
         timers.forEach(TimerClient::silence);
         scripts.forEach(ScriptClient::silence);
+        jobs.forEach(JobClient::silence);
         auditor.finish();
     }
 

@@ -16,6 +16,19 @@ final class Mutants {
                     "cell/write/SessionWrites",
                     "joinedBy(request.session())",
                     "find(request.session())"),
+            new Mutant(
+                    "callers that differ share an implicit session",
+                    "cell/write/SessionWrites",
+                    "first != null && !first.equals(asking)",
+                    "false"),
+
+            // The files view
+            new Mutant(
+                    "a deletion in the files view ends the lock",
+                    "cell/write/NodeWrites",
+                    "state.removeButKeepLock(doomed, change);",
+                    "state.remove(doomed, change);"),
+
             // Versions and refusals
             new Mutant(
                     "a member that was not heard from counts as version 1",

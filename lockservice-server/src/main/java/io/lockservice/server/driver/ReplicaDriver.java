@@ -32,6 +32,7 @@ import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.request.SessionOrigin;
 import io.lockservice.server.sockets.ClientSockets;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

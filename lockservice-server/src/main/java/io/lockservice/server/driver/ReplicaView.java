@@ -8,6 +8,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.request.SessionOrigin;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

@@ -31,4 +31,18 @@ final class FilesViewContractTest extends ContractTest {
         return "{\"then\":[{\"op\":\"write\",\"content\":\"\",\"name\":\"" + printed(unique("deep")) + "/a/b\"" + more
                 + "}]}";
     }
+
+    @Test
+    void onlyADeletionOutsideTheViewEndsTheLock() {
+        String name = unique("job");
+        String node = file(name).replace("/files/", "/nodes/");
+        send("PUT", file(name), "to do", VIEW);
+        granted(name, open(), "");
+
+        assertEquals(204, send("DELETE", node, "", VIEW).status());
+        assertEquals(404, send("GET", file(name), "", VIEW).status());
+        assertEquals(1, get(lock(name)).list("holders").size());
+        assertEquals(204, send("DELETE", node, "").status());
+        assertEquals(404, send("GET", lock(name), "").status());
+    }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -118,6 +119,33 @@ final class LeasedWritesTest {
         JsonObject second = expect(200, "PUT", LOCK, LEASE, KEY);
         assertTrue(second.getLong("token") > first.getLong("token"));
         expect(410, "DELETE", first.getString("release"), "");
+        release(second);
+    }
+
+    @Test
+    void anotherCallerWithTheSameKeyNeitherGetsNorEndsTheLock() throws IOException {
+        String host = "Lockservice-Host: one";
+        JsonObject first = expect(200, "PUT", LOCK, LEASE, KEY, host);
+        for (String field : List.of("'note':'b'", "'client':'b'", "'mode':'shared'", "'lockDelayMs':1")) {
+            expect(422, "PUT", LOCK, "{'leaseMs':600000," + field + "}", KEY, host);
+        }
+        expect(422, "PUT", LOCK, LEASE, KEY, host, "Lockservice-Actor: b");
+        expect(422, "PUT", LOCK, LEASE, KEY, "Lockservice-Host: two");
+
+        JsonObject session = expect(200, "GET", first.getString("release"), "");
+        assertEquals(new JsonObject(), session.getJsonObject("metadata"));
+        assertEquals(
+                first.getLong("token"),
+                expect(200, "PUT", LOCK, WAIT, KEY, host).getLong("token"));
+        release(first);
+    }
+
+    @Test
+    void oneKeyServesSeveralLocks() throws IOException {
+        JsonObject first = expect(200, "PUT", LOCK, LEASE, KEY);
+        JsonObject second = expect(200, "PUT", LOCK + "2", LEASE, KEY);
+
+        release(first);
         release(second);
     }
 

@@ -3,8 +3,8 @@ package io.lockservice.server.zookeeper;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.api.Reply;
+import io.lockservice.request.SessionOrigin;
 import io.lockservice.server.ScriptedReplica;
-import io.lockservice.server.driver.SessionOrigin;
 import io.lockservice.server.sockets.TestPorts;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;

@@ -412,7 +412,7 @@ public final class Exchange {
                 idempotency(what, from.idempotencyKey()),
                 ownFence == null ? from.sequencer() : ownFence,
                 session().handleFor(what),
-                from.actor() == null ? "" : from.actor(),
+                actor(),
                 trace(),
                 isInFilesView());
         if (!caller().hasValidCredentials()) {
@@ -616,6 +616,12 @@ public final class Exchange {
     public boolean prefersNoBody() {
         return !hasOwnConnection()
                 && "return=minimal".equals(transport.headers().get("Prefer"));
+    }
+
+    /** The thread or task that the client names for this request; empty if it names none. */
+    public String actor() {
+        String named = headers().actor();
+        return named == null ? "" : named;
     }
 
     /** The name that the client gives for its machine, or null. */

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Reply;
 import io.lockservice.api.TraceId;
-import io.lockservice.server.driver.SessionOrigin;
+import io.lockservice.request.SessionOrigin;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;

@@ -10,7 +10,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.replica.Input;
 import io.lockservice.request.ImplicitSession;
-import io.lockservice.server.driver.SessionOrigin;
+import io.lockservice.request.SessionOrigin;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.request.Fingerprint;
@@ -47,6 +47,7 @@ public final class LeasedWrite {
     private final String prefix;
     private final String client;
     private final long leaseMs;
+    private final Map<String, String> metadata;
     private final long startNanos = System.nanoTime();
     private int tries;
     private Runnable stopRenewing = () -> {};
@@ -54,8 +55,13 @@ public final class LeasedWrite {
     /** A session that lives for {@code waitedMs} plus {@code remainingMs}, counted from the arrival of the request. */
     public record Lease(String session, long leaseMs, long waitedMs, long remainingMs) {}
 
-    /** Requests of one principal with the same {@code key} share a session while that lives. Null is like no other key. */
-    public LeasedWrite(Exchange exchange, @Nullable String key, String client, long leaseMs) {
+    /**
+     * Requests of one principal with the same {@code key} share a session while that lives. Null is like no other key. The cell refuses a
+     * caller that differs from the first before it learns the session, which it so can neither renew nor end.
+     */
+    public LeasedWrite(
+            Exchange exchange, @Nullable String key, String client, long leaseMs, Map<String, String> metadata) {
+        this.metadata = metadata;
         this.exchange = exchange;
         this.client = client;
         this.leaseMs = leaseMs;
@@ -94,7 +100,7 @@ public final class LeasedWrite {
                 client,
                 leaseMs,
                 SessionOrigin.stored(
-                        Map.of(), exchange.clientHost(), exchange.caller().address()));
+                        metadata, exchange.clientHost(), exchange.caller().address()));
         exchange.command(open, Reply.SessionOpened.class, (ignored, opened) -> {
             String session = opened.session();
             exchange.session().useImplicit(session);

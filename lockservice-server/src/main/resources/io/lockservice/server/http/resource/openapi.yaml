@@ -633,6 +633,7 @@ paths:
       operationId: deleteNode
       tags: [nodes]
       summary: Delete a file or directory
+      description: This ends its lock, except in the files view.
       parameters:
         - name: recursive
           in: query
@@ -2209,7 +2210,7 @@ components:
       name: Idempotency-Key
       in: header
       description: >-
-        any text that you use for this request only. A retry with the same key gets the first result and does not run again. Use visible
+        random text that you use for this request only. A retry with the same key gets the first result and does not run again. Use visible
         ASCII characters
       schema: {type: string, minLength: 1, maxLength: 64}
     ForgetKey:
@@ -2225,7 +2226,8 @@ components:
       description: >-
         with `files`, a node that exists only for locks is missing for reads, lists, writes, deletions and their conditions, and for
         guards. A page can then be short or empty. Every write creates missing directories. Nothing is hidden from a handle or with
-        `cache`, or before the upgrade to version 10 is finished
+        `cache`, or before the upgrade to version 10 is finished. From version 11, a deletion leaves the lock of its node, and is refused
+        while a lock below the node is in use
       schema: {type: string, enum: [files]}
     Timeout:
       name: Lockservice-Timeout-Ms
@@ -2387,7 +2389,9 @@ components:
           maximum: 86400000
           description: >-
             opens a session for this lock alone. It lives while the request waits, has this lease from the grant, and ends with the lock or
-            the refusal. A request with the same `Idempotency-Key` joins and renews that session while it lives, and asks anew afterwards
+            the refusal. A request with the same `Idempotency-Key` joins and renews that session while it lives, and asks anew afterwards.
+            So identical requests with one key share the lock. One with another `leaseMs`, `client`, `note`, `mode`, `lockDelayMs`, host or
+            actor gets 422
         client: {type: string, maxLength: 128, description: 'only with `leaseMs`: a name for operators'}
         mode: {type: string, enum: [exclusive, shared], default: exclusive}
         waitMs:
@@ -2839,7 +2843,7 @@ components:
           format: int64
           description: grows with every grant of the cell. A resource that remembers the largest one can refuse a former holder
         lockGeneration: {type: integer, format: int64}
-        instance: {type: integer, format: int64}
+        instance: {type: integer, format: int64, description: of the node. It stays if the lock outlasts a deletion}
         leaseRemainingMs: {type: [integer, 'null'], format: int64}
         traceId: {type: string, description: of the request that got the lock}
         leaseMs: {type: integer, format: int64, description: 'only if the request had it, like the next three fields'}

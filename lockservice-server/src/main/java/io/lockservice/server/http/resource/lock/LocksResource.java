@@ -9,6 +9,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.TracedNote;
+import io.lockservice.request.LockCaller;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonFields;
@@ -19,6 +20,7 @@ import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.LeasedWrite;
 import io.lockservice.server.http.resource.Replies;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +68,16 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
             if (key == null && request.keepPlace()) {
                 throw fields.refusal("keepPlace", "only an Idempotency-Key can find the place again; send one");
             }
-            new LeasedWrite(exchange, key == null ? null : key + " " + name, client == null ? "" : client, leaseMs)
+            Map<String, String> metadata = key == null
+                    ? Map.of()
+                    : new LockCaller(request.mode(), request.note(), request.lockDelayMs(), exchange.actor())
+                            .metadata();
+            new LeasedWrite(
+                            exchange,
+                            key == null ? null : key + " " + name,
+                            client == null ? "" : client,
+                            leaseMs,
+                            metadata)
                     .run(
                             spentMs -> withRestOfWait(request, spentMs),
                             (answer, lease) -> reply(exchange, answer, lease));

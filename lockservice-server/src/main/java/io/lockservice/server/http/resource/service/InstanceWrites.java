@@ -101,7 +101,8 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
     /** Registers an instance in a session of its own. A repetition only renews the lease, so it costs no write and wakes no watcher. */
     private void keep(Exchange exchange, Name name, ServiceJson.Registering given, long leaseMs) {
         // Another lease needs another session. That replaces the instance, because it has the same client.
-        LeasedWrite leased = new LeasedWrite(exchange, name + "\n" + leaseMs, "instance with a lease", leaseMs);
+        LeasedWrite leased =
+                new LeasedWrite(exchange, name + "\n" + leaseMs, "instance with a lease", leaseMs, Map.of());
         ServiceInstance instance = given.instance();
         Runnable write = () -> leased.run(
                 spentMs -> writeOf(

@@ -1,11 +1,12 @@
-package io.lockservice.server.driver;
+package io.lockservice.request;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a session was opened. The session keeps it as an entry of its metadata, which every version can store.
+ * Where a session was opened. The session keeps it as an entry of its metadata, which every version can store. Commands
+ * depend on its layout.
  *
  * @param host the name that the client gave for its machine, or null
  * @param address the client's address as the replica saw it; null if an earlier version has opened the session
@@ -39,6 +40,7 @@ public record SessionOrigin(@Nullable String host, @Nullable String address) {
     public static Map<String, String> sent(Map<String, String> stored) {
         Map<String, String> sent = new LinkedHashMap<>(stored);
         sent.remove(KEY);
+        sent.remove(LockCaller.KEY);
         return sent;
     }
 }
