@@ -32,7 +32,7 @@ cell: local
 #   priority  [0 to 100] The replica with the highest priority takes over as the leader once it has been healthy for 30 times
 #           `paxos.leaseMs`. That also undoes a `lockctl transfer` to a lower priority. Each replica reads only its own priority.
 #           Default: 0.
-#   observer  With `true`, the replica has the whole state and serves clients, but has no vote. A new cell waits only 10 s for it. It joins
+#   observer  With `true`, the replica has the whole state and serves clients, but has no vote. A new cell waits for it too. It joins
 #           when it runs and the leader's file lists it. Only `lockctl members` changes the role of a member. Default: false.
 replicas:
   - {id: 1, host: 127.0.0.1, bus: 7401, http: 7301, dns: 7351}

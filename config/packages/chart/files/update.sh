@@ -79,17 +79,26 @@ evict_a_spare() {
     say "${reasons#; }"
 }
 
-# The voters come first, so that no observer delays them.
-for name in $SETS; do
-    # The update may be the repair of a cell without a majority, whose budget allows no eviction. This happens only once: a pod that fails
-    # later may be waiting for one that the update has broken.
+# The update may be the repair of a cell without a majority, whose budget allows no eviction. This is not repeated: a pod that fails
+# later may be waiting for one that the update has broken.
+replace_broken() {
     until look; do sleep 1; done
     for each in $broken; do
         say "replacing ${each%/*}, which is not ready"
         api "$pods/${each%/*}" -X DELETE -d "$(only "$each")" --fail -o /dev/null
     done
+}
+# The voters of a new cell wait for its observers, which may need this update to start.
+replace_broken_observers() {
+    name=${SETS##* }
+    replace_broken
+    name=${SETS%% *}
+}
 
-    changed=$(date +%s)
+# The voters come first, so that no observer delays them.
+for name in $SETS; do
+    replace_broken
+    changed=$(date +%s) stalled=0
     while true; do
         before=$said
         if ! look; then
@@ -98,6 +107,11 @@ for name in $SETS; do
             evict "${broken# }"
         elif [ -n "$down" ]; then
             say "waiting for$down"
+            if [ "$name" != "${SETS##* }" ] && [ "$available" = 0 ] && [ -z "$outdated" ]; then
+                # Not at once, because during an outage the observers give the only answers.
+                stalled=$((stalled + 1))
+                [ "$stalled" != 60 ] || replace_broken_observers
+            fi
         elif [ "$available" != "$replicas" ]; then
             say 'waiting until all pods have been ready for minReadySeconds'
         elif [ -n "$outdated" ]; then

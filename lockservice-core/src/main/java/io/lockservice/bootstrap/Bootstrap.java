@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * other replica on the list has replied that it knows no cell, so a replica that lost its data never bootstraps a second cell. Then it journals the list of initial members, each with the incarnation of its data, before it sends the list to the
  * others.
  *
+ * <p>Observers must reply too, however long that takes. A silent one may have the last copy of a cell, or may have become its voter.
+ *
  * <p>If a backup was restored on some of the replicas, the one with the newest backup is the bootstrapper, and the cell
- * continues from that backup. The other replicas join like replicas that lost their data.
+ * continues from that backup. The other replicas join like replicas that lost their data. It waits for no observer, because
+ * the operator has asked for this cell.
  *
  * <p>If the bootstrapper loses its data at that moment, a second list may follow. The lists differ only in the bootstrapper, and
  * its lost data cannot vote any more. So any majority of one list still shares a voter with any majority of the other.
@@ -30,8 +33,11 @@ import org.jspecify.annotations.Nullable;
 public final class Bootstrap {
     private static final long HERE_EVERY_NANOS = 1_000_000_000;
 
-    /** How long a new cell waits for a silent observer, which may have the data of a cell, or may have become its voter. */
-    private static final long AWAIT_OBSERVERS_NANOS = 10_000_000_000L;
+    /**
+     * How long a reply counts after the next one was due. Its sender may have joined a cell since. Old replies would add up while that cell
+     * replaces its disks one by one.
+     */
+    private static final long REPLY_COUNTS_NANOS = 3_000_000_000L;
 
     private final Configuration listed;
     private final int self;
@@ -41,16 +47,17 @@ public final class Bootstrap {
     private final @Nullable RestoredBackup backup;
     private final UnjoinedReplica own;
     /** The replicas on the list that replied that they know no cell, by id. */
-    private final Map<Integer, UnjoinedReplica> blank = new TreeMap<>();
+    private final Map<Integer, Heard> blank = new TreeMap<>();
 
     private @Nullable Configuration initialMembers;
-    private final Set<Integer> awaitedObservers = new TreeSet<>();
-    private long firstGreetedNanos;
     private boolean deciding;
     private boolean greeted;
     private long greetedNanos;
     private boolean saidWhere;
     private long saidWhereNanos;
+
+    /** A reply, and when this replica had last asked for one. */
+    private record Heard(UnjoinedReplica replica, long askedNanos) {}
 
     /**
      * Starts from a list of first members.
@@ -73,9 +80,6 @@ public final class Bootstrap {
         this.backup = backup;
         this.own = UnjoinedReplica.of(self, incarnation, backup);
         this.host = host;
-        if (backup == null) {
-            listed.ids().stream().filter(listed::isObserver).forEach(awaitedObservers::add);
-        }
         this.helloNanos = helloMs * 1_000_000;
     }
 
@@ -94,10 +98,7 @@ public final class Bootstrap {
         if (host.isMember() || deciding || (greeted && nowNanos - greetedNanos < helloNanos)) {
             return;
         }
-        firstGreetedNanos = greeted ? firstGreetedNanos : nowNanos;
-        if (nowNanos - firstGreetedNanos >= AWAIT_OBSERVERS_NANOS) {
-            awaitedObservers.clear();
-        }
+        blank.values().removeIf(each -> nowNanos - each.askedNanos() > helloNanos + REPLY_COUNTS_NANOS);
         greeted = true;
         greetedNanos = nowNanos;
         if (isBootstrapper() && awaited().isEmpty() && isBlank()) {
@@ -128,7 +129,10 @@ public final class Bootstrap {
         } else if (message instanceof BootstrapMessage.Blank answer) {
             answered(answer.incarnation(), new UnjoinedReplica(from, sender, 0, 0));
         } else if (message instanceof BootstrapMessage.Restored answer) {
-            answered(answer.incarnation(), new UnjoinedReplica(from, sender, answer.revision(), answer.slot()));
+            // An observer with a backup is not empty: it is about to begin a cell with another file.
+            if (listed.isVoter(from)) {
+                answered(answer.incarnation(), new UnjoinedReplica(from, sender, answer.revision(), answer.slot()));
+            }
         } else if (message instanceof BootstrapMessage.Bootstrapped bootstrapped) {
             if (!host.configuration().isBootstrapped() && !deciding && isMine(bootstrapped.configuration())) {
                 keep(bootstrapped.configuration());
@@ -139,11 +143,8 @@ public final class Bootstrap {
     }
 
     private void answered(long requester, UnjoinedReplica unjoined) {
-        if (requester == incarnation) {
-            awaitedObservers.remove(unjoined.id());
-        }
-        if (requester == incarnation && isBlank() && listed.isVoter(self) && listed.isVoter(unjoined.id())) {
-            blank.put(unjoined.id(), unjoined);
+        if (requester == incarnation && isBlank() && listed.isVoter(self)) {
+            blank.put(unjoined.id(), new Heard(unjoined, greetedNanos));
             if (isBootstrapper() && awaited().isEmpty()) {
                 found();
             }
@@ -153,7 +154,7 @@ public final class Bootstrap {
     private void greeted(int from, long sender) {
         // Forget a reply that the sender gave before it lost its data.
         // The sender may bootstrap a cell after the reply below.
-        blank.computeIfPresent(from, (id, said) -> said.incarnation() == sender ? said : null);
+        blank.computeIfPresent(from, (id, said) -> said.replica().incarnation() == sender ? said : null);
         Configuration known = initialMembers;
         if (known != null && known.has(from, sender)) {
             host.send(from, new BootstrapMessage.Bootstrapped(known));
@@ -182,31 +183,32 @@ public final class Bootstrap {
 
     /** Whether this replica is the bootstrapper, according to the replies so far. */
     private boolean isBootstrapper() {
-        return listed.isVoter(self) && bootstrapper() == self;
+        return listed.isVoter(self) && bootstrapper().id() == self;
     }
 
     /** The bootstrapper, according to this replica's own backup and the replies so far. */
-    private int bootstrapper() {
-        UnjoinedReplica first = own;
-        for (UnjoinedReplica each : blank.values()) {
-            first = each.isBefore(first) ? each : first;
-        }
-        return first.id();
+    private UnjoinedReplica bootstrapper() {
+        return listed.voters().stream()
+                .map(this::replyOrOwn)
+                .reduce(own, (first, each) -> each.isBefore(first) ? each : first);
     }
 
-    /** The replicas on the list that have not yet replied that they know no cell. */
+    private UnjoinedReplica replyOrOwn(int id) {
+        Heard heard = blank.get(id);
+        return heard == null ? own : heard.replica();
+    }
+
+    private boolean isRestore() {
+        return bootstrapper().slot() > 0;
+    }
+
+    /** The replicas on the list that must still reply that they know no cell. */
     private List<Integer> awaited() {
+        boolean needsObservers = !isRestore();
         return listed.ids().stream()
-                .filter(id -> id != self
-                        && (listed.isVoter(id)
-                                ? !blank.containsKey(id)
-                                : awaitedObservers.contains(id) || hasLastCopy(id)))
+                .filter(id -> listed.isVoter(id) || (needsObservers && listed.isObserver(id)))
+                .filter(id -> id != self && !blank.containsKey(id))
                 .toList();
-    }
-
-    /** If all voters have lost their disks, an empty cell would grant the old one's locks and tokens again. */
-    private boolean hasLastCopy(int observer) {
-        return backup == null && host.hasCell(observer);
     }
 
     private void found() {
@@ -217,8 +219,7 @@ public final class Bootstrap {
         }
         keep(new Configuration(listed.members().stream()
                 .filter(Member::voter)
-                .map(each -> each.asLearner(blank.getOrDefault(each.id(), own).incarnation())
-                        .asVoter())
+                .map(each -> each.asLearner(replyOrOwn(each.id()).incarnation()).asVoter())
                 .toList()));
     }
 
@@ -254,19 +255,16 @@ public final class Bootstrap {
         if (!isBlank()) {
             return "this replica does not know the members of its cell yet; any member can tell it";
         }
-        List<Integer> copies = listed.ids().stream().filter(this::hasLastCopy).toList();
-        if (!copies.isEmpty()) {
-            return "the observers " + copies
-                    + " have the data of a cell, so no empty one is bootstrapped. If all voters have lost theirs, restore"
-                    + " from an observer: see docs/running/two-sites.md";
-        }
-        if (!isBootstrapper()) {
+        if (!listed.isVoter(self) || awaited().isEmpty()) {
             return "this replica is in no cell yet; it joins an existing cell, or replica "
-                    + (listed.isVoter(self) ? bootstrapper() : "1")
+                    + (listed.isVoter(self) ? bootstrapper().id() : "1")
                     + " bootstraps a new one once all replicas have been started";
         }
-        return backup == null
-                ? "the cell is bootstrapped once all of its replicas have been started; waiting for " + awaited()
+        return !isRestore()
+                ? "this replica is in no cell yet. It joins its cell once a leader reaches it. A new cell begins only when every replica"
+                        + " of the file, observers too, says that it is empty; waiting for " + awaited()
+                        + ". For a new cell, start them with the same file. If the cell has run before, keep their data, and see"
+                        + " docs/running/troubleshooting.md#a-replica-is-in-no-cell"
                 : "the cell continues from its backup once all of its replicas have been started; waiting for "
                         + awaited()
                         + ". A replica with old data does not count: start it with an empty directory"

@@ -31,7 +31,4 @@ public interface BootstrapHost {
 
     /** Replica {@code replica} is running and knows no cell that it belongs to. {@code incarnation} is that of its data. */
     void met(int replica, long incarnation);
-
-    /** Whether an observer on the list was last heard with the data of a cell. */
-    boolean hasCell(int observer);
 }

@@ -17,7 +17,6 @@ final class BootstrapDuties implements BootstrapHost {
     private final Paxos paxos;
     private final Outbox outbox;
     private final Administration administration;
-    private final CellIdentity identity;
     private final Bootstrap bootstrap;
     private long nowNanos;
 
@@ -26,9 +25,7 @@ final class BootstrapDuties implements BootstrapHost {
             @Nullable RestoredBackup backup,
             Paxos paxos,
             Outbox outbox,
-            Administration administration,
-            CellIdentity identity) {
-        this.identity = identity;
+            Administration administration) {
         this.paxos = paxos;
         this.outbox = outbox;
         this.administration = administration;
@@ -88,11 +85,6 @@ final class BootstrapDuties implements BootstrapHost {
     @Override
     public Configuration configuration() {
         return paxos.membership().configuration();
-    }
-
-    @Override
-    public boolean hasCell(int observer) {
-        return identity.hasCell(observer);
     }
 
     @Override

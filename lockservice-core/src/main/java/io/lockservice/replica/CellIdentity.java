@@ -9,10 +9,8 @@ import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +41,6 @@ public final class CellIdentity {
 
     /** For the data of senders without an id, when they have first claimed the place of a member. */
     private final Map<Long, Long> claimedNanos = new HashMap<>();
-
-    /** The observers of the file whose last message had the id of a cell, while this one was in none. */
-    private final Set<Integer> inACell = new HashSet<>();
 
     /** For how long this process has run, without its stalls. */
     private long listenedNanos;
@@ -108,22 +103,10 @@ public final class CellIdentity {
 
     /** Judges messages that have arrived together. Call it between steps, before anything else looks at them. May change {@link #id}. */
     public Verdict judge(Sender sender, List<Message> messages) {
-        if (!id.isKnown()
-                && sender.cellId().isKnown()
-                && settings.configuration().isObserver(sender.replica())) {
-            inACell.add(sender.replica());
-        } else if (!id.isKnown()) {
-            inACell.remove(sender.replica());
-        }
         if (!isSupported() || admits(sender, messages)) {
             return Verdict.ADMIT;
         }
         return id.isKnown() || members().isBootstrapped() ? Verdict.REFUSE : Verdict.IGNORE;
-    }
-
-    /** See {@code BootstrapHost.hasCell}. */
-    boolean hasCell(int observer) {
-        return inACell.contains(observer);
     }
 
     private boolean admits(Sender sender, List<Message> messages) {

@@ -179,7 +179,7 @@ public final class Replica {
                 levels,
                 id -> !heaps.isTooSmall(id) && diskSpace.room(id) == DiskSpace.ENOUGH,
                 this::administered);
-        bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration, identity);
+        bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
         newTerm = () ->
                 new LeaderTerm(self, state, host, settings.values(), settings.chunkSize(), settings.noteEveryMs());
         term = newTerm.get();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Configurations;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Test;
 class BootstrapTest {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final Configuration LISTED = Configurations.ofVoters(IDS).unfounded();
+    private static final Configuration THIRD_OBSERVES =
+            Configurations.ofVoters(IDS).with(LISTED.members().get(2).asObserver());
     private static final int HELLO_MS = 200;
 
     private final Map<Integer, Replica> replicas = new TreeMap<>();
@@ -90,11 +93,6 @@ class BootstrapTest {
         }
 
         @Override
-        public boolean hasCell(int observer) {
-            return false;
-        }
-
-        @Override
         public boolean isMember() {
             return configuration.has(id, incarnation);
         }
@@ -159,9 +157,8 @@ class BootstrapTest {
         start(2, 22);
         run();
         assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isBootstrapped()));
-        assertEquals(
-                "the cell is bootstrapped once all of its replicas have been started; waiting for [3]",
-                replica(1).bootstrap.obstacle());
+        assertWaits(1, "[3]");
+        assertWaits(2, "[3]");
         start(3, 33);
         run();
         for (Replica each : replicas.values()) {
@@ -170,6 +167,61 @@ class BootstrapTest {
             assertEquals(each.configuration, each.written, "it knows what its disk knows");
             assertNull(each.bootstrap.obstacle());
         }
+    }
+
+    private void assertWaits(int id, String awaited) {
+        String said = String.valueOf(replica(id).bootstrap.obstacle());
+        assertTrue(said.contains("waiting for " + awaited), said);
+        assertNull(replica(id).written);
+    }
+
+    private void startWithObserver(int id) {
+        replicas.put(id, new Replica(id, 11L * id, THIRD_OBSERVES));
+    }
+
+    @Test
+    void emptyVotersWaitForASilentObserverHoweverLong() {
+        startWithObserver(1);
+        startWithObserver(2);
+        run();
+        nowNanos += Duration.ofDays(365).toNanos();
+        run();
+        assertWaits(1, "[3]");
+        assertWaits(2, "[3]");
+        startWithObserver(3);
+        run();
+        assertEquals(List.of(1, 2), replica(2).configuration.voters());
+    }
+
+    @Test
+    void anObserverWithABackupIsNotEmpty() {
+        startWithObserver(1);
+        startWithObserver(2);
+        run();
+        replica(1).bootstrap.received(3, 33, new BootstrapMessage.Restored(11, 5, 7));
+        assertWaits(1, "[3]");
+    }
+
+    @Test
+    void aRestoreWaitsForNoObserver() {
+        replicas.put(2, new Replica(2, 22, THIRD_OBSERVES, new RestoredBackup(new CheckpointName(7, 1, 1), 5)));
+        run();
+        assertWaits(2, "[1]");
+        startWithObserver(1);
+        run();
+        assertEquals(List.of(2), begun());
+    }
+
+    @Test
+    void anOldReplyDoesNotCount() {
+        start(1, 11);
+        start(2, 22);
+        run();
+        replica(2).blank = false;
+        nowNanos += Duration.ofSeconds(4).toNanos();
+        start(3, 33);
+        run();
+        assertWaits(1, "[2]");
     }
 
     @Test

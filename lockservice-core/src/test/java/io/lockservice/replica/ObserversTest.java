@@ -114,11 +114,23 @@ final class ObserversTest {
         sites.hosts().forEach(Host::start);
         sites.run(30_000);
         assertEquals(0, sites.leader());
-        assertTrue(sites.status(1).notReadyReason().contains("restore from an observer"));
+        assertTrue(sites.status(1).notReadyReason().contains("waiting for [4]"));
 
         sites.host(4).wipe();
         sites.host(4).start();
         sites.awaitLeader();
+    }
+
+    @Test
+    void aVoterRejoinsItsCellWithoutTheObserver() {
+        Cluster sites = withListedObserver();
+        sites.crash(4);
+        Host voter = sites.host(1);
+        voter.wipe();
+        voter.start();
+        sites.run(8_000);
+        assertTrue(sites.up(1).configuration().isVoter(1, voter.dataIncarnation()));
+        assertTrue(sites.status(1).ready());
     }
 
     @Test
@@ -135,7 +147,7 @@ final class ObserversTest {
             former.wipe();
             former.start();
         }
-        sites.run(2_000);
+        sites.run(30_000);
         sites.heal();
         sites.run(15_000);
         assertEquals(List.of(4), sites.up(1).configuration().voters());

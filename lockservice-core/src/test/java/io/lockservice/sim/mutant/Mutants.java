@@ -457,8 +457,8 @@ final class Mutants {
             new Mutant(
                     "a founder that lost its data founds a second cell",
                     "bootstrap/Bootstrap",
-                    "? !blank.containsKey(id)",
-                    "? false"),
+                    "id != self && !blank.containsKey(id)",
+                    "false"),
             // Replicas that are not alike
             new Mutant(
                     "each replica checks writes against its own size limit",
@@ -659,6 +659,20 @@ final class Mutants {
             "log/Configuration",
             "int count = 0;",
             "long count = replicas.stream().filter(this::isObserver).count();"));
+
+    /** For runs in which all voters lose their disks. */
+    static final List<Mutant> OF_FOUNDING = List.of(
+            new Mutant(
+                    "empty voters wait only ten seconds for an observer",
+                    "bootstrap/Bootstrap",
+                    "private List<Integer> awaited() {\n        boolean needsObservers = !isRestore();",
+                    "private long since; private List<Integer> awaited() { since = since == 0 ? greetedNanos : since;"
+                            + " boolean needsObservers = !isRestore() && greetedNanos - since < 10_000_000_000L;"),
+            new Mutant(
+                    "empty voters count a reply for ever",
+                    "bootstrap/Bootstrap",
+                    "nowNanos - each.askedNanos() > helloNanos + REPLY_COUNTS_NANOS",
+                    "false"));
 
     /** For lives in which states are tampered with. */
     static final List<Mutant> OF_DIVERGENCE = List.of(

@@ -59,6 +59,11 @@ class MutantsTest {
         everyoneIsNoticed(Mutants.OF_DIVERGENCE, DivergenceRunner.class, List.of());
     }
 
+    @Test
+    void everySecondFoundingIsNoticed() {
+        everyoneIsNoticed(Mutants.OF_FOUNDING, FoundingRunner.class, List.of());
+    }
+
     private void everyoneIsNoticed(List<Mutant> mutants, Class<?> runner, List<Long> seedsBefore) {
         String wanted = System.getProperty("sim.mutant", "");
         List<Long> seeds = new ArrayList<>(seedsBefore);
@@ -78,7 +83,7 @@ class MutantsTest {
 
     @Test
     void withoutAPlantedFaultNothingIsNoticed() throws ReflectiveOperationException {
-        for (Class<?> type : List.of(SeedRunner.class, DivergenceRunner.class)) {
+        for (Class<?> type : List.of(SeedRunner.class, DivergenceRunner.class, FoundingRunner.class)) {
             LongFunction<?> runner = runner(seamed, type);
             assertTrue(LongStream.rangeClosed(1, 3).allMatch(seed -> "".equals(runner.apply(seed))));
         }

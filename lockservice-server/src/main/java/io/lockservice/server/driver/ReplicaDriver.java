@@ -96,6 +96,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final CheckpointStorage checkpoints;
     private final DivergenceHandler divergenceHandler;
     private final Consumer<Throwable> onFailure;
+    private final BootstrapLog bootstrapLog;
     private final LeaderLog leaderLog;
     private final VersionLog versionLog;
     private final Map<Long, Consumer<Answer>> openCalls = new HashMap<>();
@@ -167,6 +168,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.stepAlarm = new Alarm(vertx, this::scheduleStep);
         this.divergenceHandler = divergenceHandler;
         this.onFailure = onFailure;
+        this.bootstrapLog = new BootstrapLog(replica.id());
         this.leaderLog = new LeaderLog(replica.id());
         this.versionLog = new VersionLog(replica.id());
         this.hasEverHadAcls = replica.hasAcls();
@@ -626,6 +628,9 @@ public final class ReplicaDriver implements ReplicaCalls {
             updateHeapLimit();
             carryOut(stepReplica());
             stepAlarm.set(replica.dueNanos());
+            if (!replica.configuration().isBootstrapped()) {
+                bootstrapLog.look(status.notReadyReason(), lastStepAtNanos);
+            }
             leaderLog.look(status);
             versionLog.look(status);
             warnIfHeapIsNearlyFull();

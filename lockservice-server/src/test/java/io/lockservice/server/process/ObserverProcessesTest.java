@@ -9,6 +9,8 @@ import io.lockservice.derived.ReplicaProbe;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Release;
 import io.lockservice.process.Waiting;
+import io.lockservice.server.backup.Restoration;
+import io.lockservice.server.config.ConfigFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replica 1 is the only voter, and the cell's file lists 2 and 3 as observers. */
+/** Replica 1 is the only voter, and the cell's file lists 2 as an observer. */
 @Tag("long")
 final class ObserverProcessesTest {
     private static final String FILE = "/v1/files/ls/test/f";
@@ -41,10 +43,10 @@ final class ObserverProcessesTest {
     void prepare(@TempDir Path temporary) throws IOException {
         directory = temporary;
         cell = new CellProcesses(directory, "-Xmx512m");
+        cell.members(2);
         cell.openDns();
         cell.openZooKeeper();
         cell.observer(2);
-        cell.observer(3);
     }
 
     @AfterEach
@@ -131,25 +133,46 @@ final class ObserverProcessesTest {
         cell.useCurrent();
         cell.start(1);
         cell.startThrough("env", "_JAVA_OPTIONS=-Xmx96m");
-        cell.start(3);
-        await(3, "/health/ready", "finished its upgrade");
+        cell.start(2);
+        await(2, "/health/ready", "finished its upgrade");
         await(1, "/v1/cell", "upgrade finish");
         assertEquals(0, cell.awaitCell(any -> true).path("observers").size());
         assertEquals(202, send(1, "POST", "/v1/cell/upgrade/finish", "").statusCode());
-        awaitObserver(3);
+        awaitObserver(2);
 
-        for (int i = 0; i < 200 && cell.process(3).isAlive(); i++) {
+        for (int i = 0; i < 200 && cell.process(2).isAlive(); i++) {
             assertEquals(201, send(1, "PUT", FILE + i, "x".repeat(250_000)).statusCode());
         }
-        assertEnds(3, 2);
-        assertTrue(cell.log(3).contains("has outgrown the heap of this observer"), cell.log(3));
+        assertEnds(2, 2);
+        assertTrue(cell.log(2).contains("has outgrown the heap of this observer"), cell.log(2));
         await(1, "/metrics", "lockservice_peer_observer\\S+ 1");
         await(1, "/metrics", "lockservice_peer_reachable\\S+ 0");
-        cell.start(3);
-        assertEnds(3, 2);
+        cell.start(2);
+        assertEnds(2, 2);
         cell.startThrough();
-        cell.start(3);
-        awaitObserver(3);
+        cell.start(2);
+        awaitObserver(2);
+    }
+
+    @Test
+    void anEmptyVoterWaitsForItsObserverButARestoredOneDoesNot() throws Exception {
+        cell.start(1);
+        await(1, "/health/ready", "waiting for \\[2]");
+        Waiting.until("the log names the observer", () -> cell.log(1).contains("waiting for [2]"));
+        cell.start(2);
+        awaitObserver(2);
+        assertEquals(201, send(1, "PUT", FILE, "kept").statusCode());
+        Path backup = directory.resolve("backup");
+        http.send(
+                HttpRequest.newBuilder(cell.uri(1, "/v1/cell/checkpoint")).build(),
+                HttpResponse.BodyHandlers.ofFile(backup));
+        cell.kill(1);
+        cell.kill(2);
+        Files.move(cell.data(1), directory.resolve("lost"));
+
+        Restoration.of(backup, ConfigFile.read(cell.config()), 1, cell.data(1), System.currentTimeMillis(), step -> {});
+        cell.start(1);
+        await(1, FILE, "kept");
     }
 
     private void assertEnds(int id, int status) throws Exception {
