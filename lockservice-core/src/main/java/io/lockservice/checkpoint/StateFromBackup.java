@@ -2,7 +2,6 @@ package io.lockservice.checkpoint;
 
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.log.Configuration;
 import java.util.List;
@@ -24,11 +23,8 @@ import java.util.List;
  * @param rises the counters that were increased
  * @param endedSessions number of sessions in the backup
  * @param freedLocks number of locks that they held or waited for
- * @param longestLeaseMs the longest lease of these sessions in milliseconds, 0 if there were none. For this time after
- *     its last contact with the old cell, a client may believe that it holds a lock
  */
-public record StateFromBackup(
-        Checkpoint checkpoint, List<Rise> rises, int endedSessions, int freedLocks, long longestLeaseMs) {
+public record StateFromBackup(Checkpoint checkpoint, List<Rise> rises, int endedSessions, int freedLocks) {
     /**
      * Numbers per millisecond. With this rate they stay below 2<sup>53</sup>, which any JSON parser reads exactly,
      * until 2304.
@@ -82,8 +78,6 @@ public record StateFromBackup(
                 new Rise("slot of the log", backup.slot(), number));
         int sessions = state.sessionCount();
         int locks = state.lockCount();
-        long leaseMs =
-                state.sessions().stream().mapToLong(Session::leaseMs).max().orElse(0);
         try {
             state.riseTo(number);
         } catch (OutOfMemoryError tooSmall) {
@@ -92,7 +86,6 @@ public record StateFromBackup(
         } catch (RuntimeException | Error thrown) {
             throw CommandFailed.inRestore(backup.slot(), thrown);
         }
-        return new StateFromBackup(
-                new Checkpoint(number, configuration, state.snapshot()), rises, sessions, locks, leaseMs);
+        return new StateFromBackup(new Checkpoint(number, configuration, state.snapshot()), rises, sessions, locks);
     }
 }

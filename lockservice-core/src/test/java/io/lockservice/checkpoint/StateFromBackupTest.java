@@ -51,7 +51,6 @@ class StateFromBackupTest {
                 revival.rises());
         assertEquals(2, revival.endedSessions());
         assertEquals(2, revival.freedLocks());
-        assertEquals(9_000, revival.longestLeaseMs());
         assertEquals(number, revival.checkpoint().slot());
         assertEquals(NEW, revival.checkpoint().configuration());
         RestoredCheckpoint read = read(revival);

@@ -83,6 +83,7 @@ public record Restoration(List<String> lines) {
                             + " and would issue them again; correct the clock, or set it ahead of that time for the restore");
         }
         String age = age(backup.state().timeMs(), nowUnixMs);
+        List<String> wait = new RestoreWait(backup.state()).lines();
         AtomicReference<StateFromBackup> initial = new AtomicReference<>();
         RestoredDirectory.make(data, config.cell(), replicaId, summary.revision(), dataIncarnation -> {
             progress.accept("restore: step 2 of 2, writing " + data);
@@ -90,8 +91,10 @@ public record Restoration(List<String> lines) {
             initial.set(state);
             return state.checkpoint();
         });
-        return new Restoration(
-                lines(summary, age, data, config, replicaId, Objects.requireNonNull(initial.get()), nowUnixMs));
+        List<String> lines =
+                done(summary, age, data, config, replicaId, Objects.requireNonNull(initial.get()), nowUnixMs);
+        lines.addAll(nextSteps(wait, data, config, replicaId));
+        return new Restoration(List.copyOf(lines));
     }
 
     /** A cell at rest writes no time into its log, so the state may have been current for longer. */
@@ -159,7 +162,7 @@ public record Restoration(List<String> lines) {
                 .toList());
     }
 
-    private static List<String> lines(
+    private static List<String> done(
             CheckpointSummary backup,
             String age,
             Path data,
@@ -185,16 +188,22 @@ public record Restoration(List<String> lines) {
                         + " which are the version, cversion and aversion of a znode.");
         lines.add("Sessions that were open in the backup and have ended: " + initial.endedSessions()
                 + "; locks that they held or waited for and that are free: " + initial.freedLocks() + ".");
+        return lines;
+    }
+
+    private static List<String> nextSteps(List<String> wait, Path data, CellConfig config, int replicaId) {
+        List<String> lines = new ArrayList<>();
         lines.add("If this is a copy with addresses of its own, start it now, and leave the old cell running.");
         lines.add(
-                "If it replaces the old cell, stop all old replicas and move their data directories away. Wait until the longest"
-                        + " lease has passed since (in the backup " + initial.longestLeaseMs()
-                        + " ms): until then a client may believe that it holds a lock. Then start replica " + replicaId
-                        + " with --data " + data + others(config, replicaId) + ".");
+                "If it replaces the old cell, stop all old voters. Wait until the longest lease has passed since: until then a"
+                        + " client may believe that it holds a lock. Observers can keep answering meanwhile.");
+        lines.addAll(wait);
+        lines.add("After the wait, stop all old replicas and move their data directories away. Then start replica "
+                + replicaId + " with --data " + data + others(config, replicaId) + ".");
         if (config.replicas().stream().anyMatch(CellConfig.Member::observer)) {
             lines.add("Start the observers with empty data directories too, or they stay with the old cell.");
         }
-        return List.copyOf(lines);
+        return lines;
     }
 
     private static String others(CellConfig config, int replicaId) {

@@ -41,14 +41,18 @@ final class Backups {
 
     /** Writes the file {@code greeting}. */
     void write(String content) {
-        slot++;
         Request request = new Request.WriteFile(
                 new Name("/ls/test/greeting"),
                 new Content(content.getBytes(StandardCharsets.UTF_8)),
                 Condition.NONE,
                 false,
                 false);
-        state.apply(new Command.Client(state.epoch(), new RequestId(1, 1, slot, slot), ClientCall.of(request)));
+        apply(ClientCall.of(request));
+    }
+
+    void apply(ClientCall call) {
+        slot++;
+        state.apply(new Command.Client(state.epoch(), new RequestId(1, 1, slot, slot), call));
     }
 
     /** Takes a checkpoint of the current state. */
