@@ -39,6 +39,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule DRIVER = only(
             "driver",
+            "request..",
             "server.sockets..",
             "settings..",
             "api..",
@@ -119,6 +120,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule ZOOKEEPER = only(
             "zookeeper",
+            "request..",
             "server.sockets..",
             "checkpoint..",
             "server.admission..",

@@ -213,6 +213,12 @@ class ScenariosTest {
                 assertEquals("1 " + version, driver.ask("read", jobs + "/count"));
                 driver.awaitLine("seen 1");
                 assertEquals("[count]", driver.ask("list", jobs));
+                assertEquals("true", driver.ask("delete", jobs + "/count"));
+                driver.await("(seen -)", 1);
+                assertEquals(
+                        1,
+                        get(path("locks", driver, "jobs/count")).get("holders").size());
+                assertEquals("error generation-mismatch", driver.ask("write", jobs + "/count", "2", version));
                 driver.ask("write", jobs + "/import/state", "1");
                 assertEquals("[state]", driver.ask("list", jobs + "/import"));
                 assertEquals("error not-empty", driver.ask("delete", jobs));

@@ -4,6 +4,8 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.request.LockCaller;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -27,8 +29,11 @@ public final class AnswersChecked {
         if (answer.reply() instanceof Reply.Failed failed) {
             ProblemCode code = failed.problem().code();
             problems.merge(code, 1, Integer::sum);
+            // Only the scripts share their keys on purpose.
+            boolean sharesKey =
+                    call.request() instanceof Request.OpenSession open && LockCaller.hashIn(open.metadata()) != null;
             Violation.unless(
-                    code != ProblemCode.INTERNAL && code != ProblemCode.IDEMPOTENCY_MISMATCH,
+                    code != ProblemCode.INTERNAL && (code != ProblemCode.IDEMPOTENCY_MISMATCH || sharesKey),
                     AnswersChecked.class,
                     "%s was answered %s",
                     call,
