@@ -100,7 +100,8 @@ record KeyDownload(KeySource source, @Nullable String issuer, Duration limit) {
                 + (failure instanceof SSLHandshakeException ? "; check security.jwt.authority" : "");
     }
 
-    private Map<String, List<String>> headers(URI address) {
+    /** The headers of a request to this address. */
+    Map<String, List<String>> headers(URI address) {
         Map<String, List<String>> headers = new HashMap<>();
         headers.put("Accept", List.of("application/json, application/jwk-set+json, */*"));
         headers.put("Connection", List.of("close"));

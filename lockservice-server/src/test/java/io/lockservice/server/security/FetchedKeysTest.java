@@ -95,6 +95,23 @@ final class FetchedKeysTest {
     }
 
     @Test
+    void onlyAConfiguredCaLetsTheTokenGoToAnotherAddress() {
+        KeyDownload ownCa = download(Waiting.PATIENCE);
+        KeySource source = ownCa.source();
+        KeyDownload publicCas = new KeyDownload(
+                new KeySource(source.address(), true, null, source.tokenFile(), FetchedKeys.PAUSE_MS),
+                issuer.name(),
+                Waiting.PATIENCE);
+        List<String> token = List.of("Bearer secret");
+        assertEquals(
+                token, publicCas.headers(URI.create(issuer.name() + "keys")).get("Authorization"));
+        for (String other : List.of(issuer.name().replace("127.0.0.1", "127.0.0.2"), "https://127.0.0.1/")) {
+            assertFalse(publicCas.headers(URI.create(other)).containsKey("Authorization"), other);
+            assertEquals(token, ownCa.headers(URI.create(other)).get("Authorization"));
+        }
+    }
+
+    @Test
     void aReplyThatTricklesEndsAtTheLimit() {
         issuer.trickle();
         String message = assertThrows(IOException.class, download(Duration.ofSeconds(2))::keys)
