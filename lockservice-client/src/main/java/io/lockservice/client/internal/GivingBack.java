@@ -68,7 +68,7 @@ public final class GivingBack {
                 .compose(ignored -> attempt.get())
                 .onComplete(result -> loop.execute(() -> {
                     if (result.succeeded() || result.cause() instanceof SessionExpiredException) {
-                        done.complete();
+                        done.tryComplete();
                     } else {
                         failed(result.cause());
                     }
@@ -78,10 +78,13 @@ public final class GivingBack {
     private void failed(Throwable failure) {
         Finality finality = Finality.of(failure);
         if (finality == Finality.ENDED) {
-            done.fail(failure);
+            done.tryFail(failure);
             return;
         }
-        failures++;
+        if (++failures == 1) {
+            // The loop may end with the client, and then no further attempt runs. A call fails at that close.
+            loop.call(done::future).onFailure(done::tryFail);
+        }
         retries.report(LOG, what + " is not released yet, so the client tries again", failure, failures);
         long pauseMs = retries.pauseMs(failures);
         loop.after(pauseMs, this::next);

@@ -203,17 +203,22 @@ final class Calls {
 
         private Pending<T> begin(Supplier<Pending<T>> call) {
             try {
-                return (isRequest ? isClosed : isClosing) ? Pending.failed(Failures.closed()) : call.get();
+                return isRefused() ? Pending.failed(Failures.closed()) : call.get();
             } catch (RuntimeException invalid) {
                 return Pending.failed(invalid);
             }
+        }
+
+        /** Whether the close has reached the phase that ends calls of this kind. */
+        private boolean isRefused() {
+            return isRequest ? isClosed : isClosing;
         }
 
         private void end(T value, @Nullable Throwable failure) {
             hasEnded = true;
             running = null;
             requests.remove(this);
-            boolean isEndedByClose = isClosed && failure instanceof CancellationException;
+            boolean isEndedByClose = isRefused() && failure instanceof CancellationException;
             completer.execute(() -> {
                 if (failure != null) {
                     result.completeExceptionally(

@@ -14,6 +14,7 @@ import io.lockservice.CellTransaction;
 import io.lockservice.Hold;
 import io.lockservice.LockLostException;
 import io.lockservice.LockService;
+import io.lockservice.Shards;
 import io.lockservice.UnavailableException;
 import io.lockservice.UnknownOutcomeException;
 import io.lockservice.VersionMismatchException;
@@ -109,6 +110,8 @@ class TimeLimitsTest {
     void aHolderHearsOfItsLossBeforeTheNextOneStarts() {
         Hold hold = lostInSilence();
         assertFalse(hold.isHeld());
+        assertEquals(
+                1_000, (double) program.client.sessions().get(0).remainingMs(), 5, "the work has a second to stop");
         assertTrue(program.isLocked(NAME));
         program.pass(LEASE_MS);
         assertFalse(program.isLocked(NAME));
@@ -217,6 +220,17 @@ class TimeLimitsTest {
         assertEquals(
                 Optional.empty(),
                 program.get(() -> LockServices.over(program.client, SESSION).read(NAME)));
+    }
+
+    @Test
+    void aCloseEndsAChangeOfWeightLikeAnyOtherCall() {
+        Shards member = program.get(() -> own.ownShards(NAME, 1, (shard, hold) -> {}));
+        program.network(ReplicaMode.SILENT);
+        CompletableFuture<Void> change = member.setWeight(2);
+        program.finish(ServiceFixture.closing(own).result, 1_000);
+        assertEquals(
+                "closed",
+                assertInstanceOf(CellException.class, failureOf(change)).code());
     }
 
     @Test
