@@ -161,7 +161,16 @@ func (c *cell) within(limit time.Time, left time.Duration) time.Duration {
 func prepare(r Request) (*http.Request, error) {
 	header := http.Header{}
 	for name, values := range r.Header {
-		header[http.CanonicalHeaderKey(name)] = values
+		if name = http.CanonicalHeaderKey(name); name != fenceHeader {
+			header[name] = values
+			continue
+		}
+		for _, sequencer := range values {
+			if earlier := header[name]; earlier != nil && earlier[0] != sequencer {
+				return nil, errors.New("lockservice: a write can have only one fence; give one sequencer")
+			}
+			header.Set(name, sequencer)
+		}
 	}
 	body, isRaw := r.Body.([]byte)
 	// A late attempt may read it after the call has returned.

@@ -7,6 +7,8 @@ import (
 	"strings"
 )
 
+const fenceHeader = "Lockservice-Sequencer"
+
 // A File is the content of a file. Pass its Version to [IfVersion] to compare and swap.
 type File struct {
 	Content []byte
@@ -26,9 +28,9 @@ func IfMissing() WriteOption {
 	return func(header http.Header) { header.Set("If-None-Match", "*") }
 }
 
-// FencedBy writes only if the cell still has the hold with this sequencer.
+// FencedBy writes only if the cell still has the hold with this sequencer. A write with two different ones fails.
 func FencedBy(sequencer string) WriteOption {
-	return func(header http.Header) { header.Set("Lockservice-Sequencer", sequencer) }
+	return func(header http.Header) { header.Add(fenceHeader, sequencer) }
 }
 
 // Repeating writes only if the write whose [Error] had this Key was not executed, and else returns its result.

@@ -134,7 +134,10 @@ class Cell {
         for (const [name, value] of Object.entries(given)) {
             require('node:http').validateHeaderName(name);
             require('node:http').validateHeaderValue(name, value);
-            headers[name.toLowerCase()] = value;
+            const key = name.toLowerCase();
+            if (key === 'lockservice-sequencer' && (headers[key] ?? value) !== value)
+                throw new TypeError('a write can have only one fence; give one sequencer');
+            headers[key] = value;
         }
         if (body !== undefined && !(body instanceof Uint8Array)) headers['content-type'] = 'application/json';
         const bytes = Buffer.from(body instanceof Uint8Array ? body : (JSON.stringify(body) ?? ''));

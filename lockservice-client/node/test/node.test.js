@@ -131,6 +131,17 @@ test('only a candidate retries, and only until its signal aborts', async () => {
     await assert.rejects(client.lock(name, { retryOnError: true }), TypeError);
 });
 
+test('a write has one fence', async () => {
+    const client = connect();
+    const name = '/ls/local/node-tests/one-fence';
+    const lock = await client.lock(name);
+    const path = `/v1/files${name}-file?parents=true`;
+    const headers = { 'lockservice-sequencer': 'other', 'Lockservice-Sequencer': lock.sequencer };
+    await assert.rejects(client.request('PUT', path, { headers }), /only one fence/);
+    await client.request('PUT', path, { headers: { ...headers, 'lockservice-sequencer': lock.sequencer } });
+    await lock.release();
+});
+
 test('a blocked event loop does not pass for an outage', async () => {
     const waiting = connect().lock('/ls/local/node/stalled', { waitMs: 0 });
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000);

@@ -70,6 +70,8 @@ class Call:
         self._is_over = is_over
         # Nobody waits for the end of a keep-alive, and there can be thousands.
         self._look = _REPEATABLE_SECONDS if timing.is_keep_alive else LOOK_SECONDS
+        if len({value for name, value in (headers or {}).items() if name.title() == "Lockservice-Sequencer"}) > 1:
+            raise ValueError("a write can have only one fence; give one sequencer")
         self._headers = {name.title(): value for name, value in (headers or {}).items()}
         if body is not None and not isinstance(body, bytes):
             body = json.dumps(body).encode()

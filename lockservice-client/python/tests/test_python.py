@@ -310,6 +310,14 @@ class PythonTest(CellTest):
             registration.close()
             self.assertEqual([], next(lists))
 
+    def test_a_write_has_one_fence(self) -> None:
+        name = "/ls/local/python-tests/one-fence"
+        with self.client.lock(name) as held:
+            path, fence = f"/v1/files{name}-file?parents=true", {"Lockservice-Sequencer": held.sequencer}
+            with self.assertRaisesRegex(ValueError, "only one fence"):
+                self.client.request("PUT", path, b"", {"lockservice-sequencer": "other", **fence})
+            self.client.request("PUT", path, b"", {"lockservice-sequencer": held.sequencer, **fence})
+
     def test_bad_settings_fail_at_once_and_show_no_secret(self) -> None:
         for cell in ["", "host", "http://a:1,https://b:1", "http://a:99999", "https://me:secret@a:1", "http://a:1/v1"]:
             with self.assertRaises(ValueError) as raised:

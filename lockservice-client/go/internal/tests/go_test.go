@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,6 +45,24 @@ func TestTwoClosesWaitForTheWork(t *testing.T) {
 	expect(t, <-closes, nil)
 	_, err := client.Read(background, name+"-file")
 	expect(t, err, lockservice.ErrClosed)
+}
+
+func TestAWriteHasOneFence(t *testing.T) {
+	client, name := connect(t)
+	expect(t, client.WithLock(background, name, func(ctx context.Context, lock *lockservice.Lock) error {
+		held, other := lockservice.FencedBy(lock.Sequencer), lockservice.FencedBy(lock.Sequencer+"2")
+		_, ofWrite := client.Write(ctx, name+"-file", nil, other, held)
+		_, ofDelete := client.Delete(ctx, name+"-file", other, held)
+		spellings := map[string][]string{"lockservice-sequencer": {"other"}, "Lockservice-Sequencer": {lock.Sequencer}}
+		_, ofDo := client.Do(ctx, lockservice.Request{Method: "PUT", Path: "/v1/files" + name, Header: spellings})
+		for _, err := range []error{ofWrite, ofDelete, ofDo} {
+			if err == nil || !strings.Contains(err.Error(), "only one fence") {
+				t.Errorf("got %v for two fences", err)
+			}
+		}
+		_, err := client.Write(ctx, name+"-file", nil, held, held)
+		return err
+	}), nil)
 }
 
 func TestOnlyACandidateRetriesAndOnlyUntilItsContextEnds(t *testing.T) {

@@ -17,7 +17,11 @@ public interface CellTransaction {
     /** Adds the condition that no file or directory has this name. A lock on the name does not count. */
     CellTransaction ifMissing(String name);
 
-    /** Adds the condition that this lock is held. A transaction has at most one such lock. */
+    /**
+     * Adds the condition that this lock is held.
+     *
+     * @throws IllegalArgumentException if another hold fences this transaction already
+     */
     CellTransaction fencedBy(Hold hold);
 
     /** Reads a file, which must exist. */

@@ -30,6 +30,8 @@ public interface Hold extends AutoCloseable {
     /**
      * Returns the sequencer, an opaque string with which the cell can check that this lock is still held. Pass it to another program so
      * that it can fence its writes with {@link WriteOption#fencedBy(String)}.
+     *
+     * <p>A hold of {@linkplain LockService#lockAll several locks} returns an invalid sequencer once it knows that one of them has ended.
      */
     String sequencer();
 

@@ -72,8 +72,9 @@ public interface LockService extends AutoCloseable {
     /**
      * Waits until this program holds all these locks. It takes them in the order of their names, so two such calls cannot deadlock.
      *
-     * <p>The hold is lost if any of the locks is. Its token is good for the resources of all. Its sequencer proves only the last lock: it
-     * stays valid for a while if an operator releases another one.
+     * <p>The hold is lost if any of the locks is. Its token is good for the resources of all. Once the client knows that one lock has
+     * ended, the cell refuses each new write that this hold fences. The cell itself checks only the last lock. So if an operator releases
+     * another one, a write that began before the news can succeed, and a sequencer that was read before it stays valid for a while.
      */
     default Hold lockAll(Collection<String> names, LockOption... options) throws InterruptedException {
         throw Providers.missing(this);

@@ -1,6 +1,7 @@
 package io.lockservice;
 
 import io.lockservice.spi.Options;
+import java.util.Objects;
 
 /** An option for a write or a deletion. Create options with the static factory methods. */
 public interface WriteOption {
@@ -14,9 +15,13 @@ public interface WriteOption {
         return new Options.IfMissing();
     }
 
-    /** Writes or deletes only while this lock is held. Otherwise the call throws {@link LockLostException}. */
+    /**
+     * Writes or deletes only while this lock is held. Otherwise the call throws {@link LockLostException}.
+     *
+     * <p>The cell checks one fence for each write. A call with two different fences throws {@link IllegalArgumentException}.
+     */
     static WriteOption fencedBy(Hold hold) {
-        return fencedBy(hold.sequencer());
+        return new Options.FencedByHold(Objects.requireNonNull(hold));
     }
 
     /**

@@ -36,6 +36,18 @@ public record Operation(
         boolean isWrite,
         Timing timing,
         boolean isKeyNew) {
+    private static final String FENCE = "Lockservice-Sequencer";
+
+    /** Throws {@link IllegalArgumentException} if the headers have two different sequencers. */
+    public Operation {
+        String fence = null;
+        for (Map.Entry<String, String> each : headers.entrySet()) {
+            if (FENCE.equalsIgnoreCase(each.getKey())) {
+                fence = Checked.onlyFence(fence, each.getValue());
+            }
+        }
+    }
+
     /** Creates an operation with {@code isKeyNew} set to false: its idempotency key, if it has one, may have been sent before. */
     public Operation(
             HttpMethod method,
@@ -139,16 +151,18 @@ public record Operation(
     /** Returns a copy with one more header. */
     public Operation header(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
-        more.put(name, value);
+        more.put(name, FENCE.equalsIgnoreCase(name) ? Checked.onlyFence(headers.get(name), value) : value);
         return new Operation(method, path, Collections.unmodifiableMap(more), body, key, isWrite, timing, isKeyNew);
     }
 
     /**
      * Returns a copy that the cell refuses unless {@code sequencer} is valid when the operation is executed. This corresponds to
      * {@code SetSequencer} in Burrows's Chubby paper.
+     *
+     * @throws IllegalArgumentException if this operation has another sequencer already
      */
     public Operation fencedBy(String sequencer) {
-        return header("Lockservice-Sequencer", sequencer);
+        return header(FENCE, sequencer);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lockservice.spi;
 
+import io.lockservice.Hold;
 import io.lockservice.InstanceOption;
 import io.lockservice.LockOption;
 import io.lockservice.UnknownOutcomeException;
@@ -37,6 +38,9 @@ public final class Options {
 
     /** Allows a write only while the lock that {@code sequencer} identifies is held. */
     public record FencedBy(String sequencer) implements WriteOption {}
+
+    /** Allows a write only while {@code hold} lasts. The client asks for the sequencer at each write, because that can change. */
+    public record FencedByHold(Hold hold) implements WriteOption {}
 
     public record Ephemeral() implements WriteOption {}
 

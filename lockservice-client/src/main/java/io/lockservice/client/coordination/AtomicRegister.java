@@ -70,8 +70,13 @@ public final class AtomicRegister {
     /**
      * Returns the same register, with writes allowed only while {@code lock} is held. Once the lock is lost, the cell refuses writes with
      * {@code sequencer-invalid}, even if this program still believes it holds the lock.
+     *
+     * @throws IllegalArgumentException if another lock fences this register already. For a new lock, start from the register without a fence
      */
     public AtomicRegister fencedBy(HeldLock lock) {
+        if (fencingLock != null) {
+            Checked.onlyFence(fencingLock.sequencer(), lock.sequencer());
+        }
         return new AtomicRegister(client, name, lock, settlingTime);
     }
 

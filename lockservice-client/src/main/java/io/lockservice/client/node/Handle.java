@@ -228,7 +228,8 @@ public final class Handle {
 
     /**
      * Fences all later changes through this handle with {@code sequencer}. If the sequencer is not valid at the time of a change, the cell
-     * refuses that change with {@code sequencer-invalid}. Reads are not affected. Pass null to turn fencing off.
+     * refuses that change with {@code sequencer-invalid}. Reads are not affected. A handle has one sequencer, so this replaces an
+     * earlier one. Pass null to turn fencing off.
      */
     public void setSequencer(@Nullable String sequencer) {
         fencingSequencer = sequencer;

@@ -92,4 +92,13 @@ public final class Checked {
         }
         return id;
     }
+
+    /** Returns {@code sequencer}, unless the write has a different one already. The cell would check only one of the two. */
+    public static String onlyFence(@Nullable String earlier, String sequencer) {
+        if (earlier != null && !earlier.equals(sequencer)) {
+            throw new IllegalArgumentException("a write can have only one fence, but this has " + earlier + " and "
+                    + sequencer + "; keep that of the lock which guards the data");
+        }
+        return sequencer;
+    }
 }

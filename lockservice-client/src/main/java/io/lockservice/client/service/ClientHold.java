@@ -3,6 +3,7 @@ package io.lockservice.client.service;
 import io.lockservice.Hold;
 import io.lockservice.LockLostException;
 import io.lockservice.api.LockMode;
+import io.lockservice.api.Sequencer;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener;
@@ -166,6 +167,16 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public String sequencer() {
+        if (all.size() == 1 || all.stream().noneMatch(HeldLock::isOver)) {
+            return grantedSequencer();
+        }
+        // No grant has the token 0. The sequencer of the ended lock would be valid while its release is on the way.
+        Sequencer last = Sequencer.parse(grantedSequencer()).orElseThrow();
+        return new Sequencer(last.name(), last.mode(), last.instance(), last.lockGeneration(), 0).toString();
+    }
+
+    /** The sequencer that this hold had at first. */
+    String grantedSequencer() {
         return lock.sequencer();
     }
 

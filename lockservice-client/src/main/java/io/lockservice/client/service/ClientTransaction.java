@@ -28,7 +28,7 @@ final class ClientTransaction implements CellTransaction {
     private final List<Guard> guards = new ArrayList<>();
     private final List<Step<?>> steps = new ArrayList<>();
     private final Map<String, Function<TransactionResult, CellFile>> files = new LinkedHashMap<>();
-    private @Nullable String sequencer;
+    private WriteFence fence = WriteFence.NONE;
 
     /** The failure of a commit that the cell may have executed. */
     private volatile @Nullable OutcomeUnknownException unknown;
@@ -52,10 +52,7 @@ final class ClientTransaction implements CellTransaction {
 
     @Override
     public CellTransaction fencedBy(Hold hold) {
-        if (sequencer != null) {
-            throw new IllegalArgumentException("a transaction can be fenced by only one lock");
-        }
-        sequencer = hold.sequencer();
+        fence = fence.and(hold);
         return this;
     }
 
@@ -100,13 +97,11 @@ final class ClientTransaction implements CellTransaction {
     private Supplier<Pending<Map<String, CellFile>>> sending() {
         Transaction all = Transaction.when(guards).then(steps);
         OutcomeUnknownException earlier = unknown;
-        String fence = sequencer;
+        WriteFence fenced = fence;
         Map<String, Function<TransactionResult, CellFile>> wanted = new LinkedHashMap<>(files);
         return () -> {
-            Pending<TransactionResult> sent = calls.client.call((earlier == null ? all : all.settling(earlier))
-                    .call()
-                    .inFilesView()
-                    .fencedBy(fence));
+            Pending<TransactionResult> sent = fenced.send(
+                    (earlier == null ? all : all.settling(earlier)).call().inFilesView(), calls.client::call);
             sent.future().onComplete(outcome -> remember(outcome.cause()));
             return sent.map(result -> filesIn(result, wanted));
         };

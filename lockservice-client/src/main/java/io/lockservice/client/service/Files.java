@@ -55,8 +55,9 @@ record Files(Calls calls, SessionKeeper sessions) {
                 options.stream()
                         .filter(each -> !(each instanceof Options.Ephemeral))
                         .toList());
+        WriteFence fence = fenceIn(options);
         if (!isEphemeral) {
-            return client().call(write);
+            return fence.send(write, client()::call);
         }
         // Programs claim names in this way, so the write must not take over a file that exists.
         ApiCall<String> creation = write.ifAbsent();
@@ -64,7 +65,9 @@ record Files(Calls calls, SessionKeeper sessions) {
         Future<Pending<String>> sent = sessions.current()
                 // A client that closes opens no session.
                 .recover(failure -> Future.failedFuture(calls.isClosing() ? Failures.closed() : failure))
-                .map(session -> isCancelled.get() ? Pending.<String>failed(Failures.closed()) : session.call(creation));
+                .map(session -> isCancelled.get()
+                        ? Pending.<String>failed(Failures.closed())
+                        : fence.send(creation, session::call));
         Pending<String> created = new Pending<>(sent.compose(Pending::future), () -> {
             isCancelled.set(true);
             sent.onSuccess(Pending::cancel);
@@ -94,14 +97,14 @@ record Files(Calls calls, SessionKeeper sessions) {
                 NodeApi.deleteNode(checked(name), false).inFilesView().map(done -> true);
         return orIfMissing(
                 Failures.advising(
-                        client().call(with(deletion, options)),
+                        send(deletion, options),
                         ProblemCode.NOT_EMPTY,
                         "first delete the files and release the locks below it"),
                 false);
     }
 
     Pending<String> request(String method, String path, String json, List<WriteOption> options) {
-        return client().call(with(AnyRequest.of(method, path, json), options));
+        return send(AnyRequest.of(method, path, json), options);
     }
 
     Pending<Subscription> watch(String name, Listener<Optional<CellFile>> listener) {
@@ -168,6 +171,23 @@ record Files(Calls calls, SessionKeeper sessions) {
         return new CellFile(file.content().bytes(), Version.textOf(file.stat()));
     }
 
+    private <T> Pending<T> send(ApiCall<T> plain, List<WriteOption> options) {
+        return fenceIn(options).send(with(plain, options), client()::call);
+    }
+
+    private static WriteFence fenceIn(List<WriteOption> options) {
+        WriteFence fence = WriteFence.NONE;
+        for (WriteOption each : options) {
+            if (each instanceof Options.FencedBy by) {
+                fence = fence.and(by.sequencer());
+            } else if (each instanceof Options.FencedByHold by) {
+                fence = fence.and(by.hold());
+            }
+        }
+        return fence;
+    }
+
+    /** Adds all options but the fence. */
     private static <T> ApiCall<T> with(ApiCall<T> plain, List<WriteOption> options) {
         ApiCall<T> call = plain;
         for (WriteOption each : options) {
@@ -176,15 +196,13 @@ record Files(Calls calls, SessionKeeper sessions) {
                 call = call.ifVersion(version.instance(), version.generation());
             } else if (each instanceof Options.IfMissing) {
                 call = call.ifAbsent();
-            } else if (each instanceof Options.FencedBy fence) {
-                call = call.fencedBy(Objects.requireNonNull(fence.sequencer()));
             } else if (each instanceof Options.Repeating again) {
                 if (!(again.failure().getCause() instanceof OutcomeUnknownException first)) {
                     throw new IllegalArgumentException(
                             "the cell cannot tell this outcome any more: read the file instead");
                 }
                 call = call.with(operation -> operation.settling(first));
-            } else {
+            } else if (!(each instanceof Options.FencedBy || each instanceof Options.FencedByHold)) {
                 throw new IllegalArgumentException("this call cannot have the option " + each);
             }
         }

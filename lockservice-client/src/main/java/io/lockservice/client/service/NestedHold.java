@@ -13,6 +13,10 @@ final class NestedHold implements Hold {
         this.outer = outer;
     }
 
+    ClientHold outer() {
+        return outer;
+    }
+
     @Override
     public String name() {
         return outer.name();

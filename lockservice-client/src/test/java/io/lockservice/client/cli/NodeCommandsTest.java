@@ -96,6 +96,10 @@ class NodeCommandsTest extends CommandTest {
         put("3", "put", "--if-match", "*", "/ls/local/f").done();
         run("rm", "--if-match", version, "/ls/local/f").failed(1, "generation-mismatch");
         put("4", "put", "--sequencer", "none", "/ls/local/f").failed(2, "this is not a sequencer");
+        String fence = "--sequencer=x-1-1-1:" + stat.path("name").asText();
+        put("4", "put", fence, fence + "2", "/ls/local/f").failed(2, "only one fence");
+        run("rm", fence, fence + "2", "/ls/local/f").failed(2, "only one fence");
+        run("rm", fence, fence, "/ls/local/f").failed(1, "sequencer-invalid");
         assertEquals("3", run("cat", "/ls/local/f").done().out());
     }
 

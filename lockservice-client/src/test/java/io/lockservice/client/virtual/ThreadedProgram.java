@@ -72,6 +72,11 @@ public final class ThreadedProgram implements Loop, AutoCloseable {
         execute(fixture.cell::restart);
     }
 
+    /** Releases a lock as an operator. */
+    public void forceRelease(String name) {
+        execute(() -> fixture.cell.forceRelease(name));
+    }
+
     /** Whether the lock has a holder in the cell. */
     public boolean isLocked(String name) {
         return onLoop(() -> fixture.cell.holder(name) != null);

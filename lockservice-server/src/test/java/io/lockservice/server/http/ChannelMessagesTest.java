@@ -144,6 +144,29 @@ final class ChannelMessagesTest extends ResourceTest {
         assertEquals("{\"live\":true}", channel.reply(9_007_199_254_740_991L).text());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Lockservice-Sequencer", "lockservice-sequencer"})
+    void aSequencerMayBeRepeatedButNotChangedAsOverHttp(String header) {
+        String fence = "x-1-2-3:/ls/paris/a";
+        String path = "/v1/nodes/ls/local/f";
+        String message = "{'id':%d,'method':'DELETE','path':'%s','headers':{'Lockservice-Sequencer':'%s','%s':'%s'}}"
+                .replace('\'', '"');
+        String first = "Lockservice-Sequencer: " + fence;
+
+        channel.text(message.formatted(1, path, fence, header, fence + "2"));
+        assertEquals("400 bad-request header:" + header, channel.reply(1).outcome());
+        assertEquals(
+                400,
+                server.send("DELETE", path, "", first, header + ": " + fence + "2")
+                        .status());
+        assertEquals(0, replica.calls());
+
+        channel.text(message.formatted(2, path, fence, header, fence));
+        assertEquals(fence, String.valueOf(replica.next().call().sequencer()));
+        server.send("DELETE", path, "", first, header + ": " + fence);
+        assertEquals(fence, String.valueOf(replica.next().call().sequencer()));
+    }
+
     @Test
     void refusesTheIdOfAnOpenRequest() {
         replica.keepSilent();

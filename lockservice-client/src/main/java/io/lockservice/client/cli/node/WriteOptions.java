@@ -23,10 +23,14 @@ final class WriteOptions {
             names = "--sequencer",
             paramLabel = "SEQUENCER",
             description = "acts only while the lock of this sequencer is held")
-    private @Nullable String sequencer;
+    private List<String> sequencers = new ArrayList<>();
 
     /** Adds the conditions to {@code call}. The cell refuses it if one of them does not hold. */
     <T> ApiCall<T> applied(ApiCall<T> call) {
+        if (sequencers.stream().distinct().count() > 1) {
+            throw CommandFailure.usage("a write can have only one fence; give --sequencer once");
+        }
+        String sequencer = sequencers.isEmpty() ? null : sequencers.get(0);
         return (ifMatch == null ? call : call.ifMatch(versions(ifMatch))).fencedBy(sequencer);
     }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.server.http.request.RequestHeaders;
 import io.lockservice.text.Characters;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
@@ -228,7 +229,7 @@ final class MessageReader {
             String value = text(json);
             if (value == null || !isHeader(name) || !isHeader(value)) {
                 wrongHeader(name, "header:" + name + " must be text without control characters");
-            } else if (headers.contains(name)) {
+            } else if (headers.contains(name) && !RequestHeaders.isSameFence(headers, name, value)) {
                 wrongHeader(name, "header " + name + " is given twice; give it once");
             } else if (name.equalsIgnoreCase("Authorization")) {
                 wrongHeader(

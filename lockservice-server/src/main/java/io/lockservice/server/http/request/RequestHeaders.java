@@ -167,11 +167,16 @@ public record RequestHeaders(
     /** A header that may occur once, or null if it is missing. */
     public static @Nullable String single(MultiMap headers, String name) {
         String value = headers.get(name);
-        if (value != null && headers.getAll(name).size() > 1) {
+        if (value != null && headers.getAll(name).size() > 1 && !isSameFence(headers, name, value)) {
             throw new ProblemException(
                     Problem.badField("header:" + name, "header " + name + " is given twice; give it once"));
         }
         return value;
+    }
+
+    /** Whether the header is the sequencer, and has no other value than this. Only such a header may be repeated. */
+    public static boolean isSameFence(MultiMap headers, String name, String value) {
+        return name.equalsIgnoreCase(SEQUENCER) && headers.getAll(name).stream().allMatch(value::equals);
     }
 
     private static String reason(MultiMap headers) {

@@ -1,0 +1,64 @@
+package io.lockservice.client.service;
+
+import io.lockservice.Hold;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.protocol.Checked;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fence of one write.
+ *
+ * @param granted the sequencer as the cell has granted it; null for a write without a fence
+ * @param holds the holds with that sequencer. A hold of several locks gives an invalid one instead once any of them has ended
+ */
+record WriteFence(@Nullable String granted, List<Hold> holds) {
+    static final WriteFence NONE = new WriteFence(null, List.of());
+
+    WriteFence and(String sequencer) {
+        return new WriteFence(Checked.onlyFence(granted, Objects.requireNonNull(sequencer)), holds);
+    }
+
+    WriteFence and(Hold given) {
+        Hold hold = given instanceof NestedHold nested ? nested.outer() : given;
+        String sequencer = hold instanceof ClientHold own ? own.grantedSequencer() : hold.sequencer();
+        return new WriteFence(
+                and(sequencer).granted(),
+                Stream.concat(holds.stream(), Stream.of(hold)).toList());
+    }
+
+    /** Sends the write with the sequencer that its holds have now. On the loop. */
+    <T> Pending<T> send(ApiCall<T> write, Function<ApiCall<T>, Pending<T>> sender) {
+        for (Hold hold : holds) {
+            String now = hold.sequencer();
+            if (!now.equals(granted)) {
+                return sendAfterLoss(write, now, sender);
+            }
+        }
+        return sender.apply(write.fencedBy(granted));
+    }
+
+    /**
+     * The write may repeat one from before the loss. If the cell has executed that, it refuses the same key with another sequencer. Only
+     * then is it safe to send the granted one, which fetches the stored outcome.
+     */
+    private <T> Pending<T> sendAfterLoss(ApiCall<T> write, String invalid, Function<ApiCall<T>, Pending<T>> sender) {
+        Pending<T> refused = sender.apply(write.fencedBy(invalid));
+        Future<Pending<T>> last = refused.future()
+                .transform(outcome -> Future.succeededFuture(
+                        outcome.failed() && Problems.isCode(outcome.cause(), ProblemCode.IDEMPOTENCY_MISMATCH)
+                                ? sender.apply(write.fencedBy(granted))
+                                : refused));
+        return new Pending<>(last.compose(Pending::future), () -> {
+            refused.cancel();
+            last.onSuccess(Pending::cancel);
+        });
+    }
+}
