@@ -3,6 +3,7 @@ package io.lockservice.client.coordination;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Session;
+import io.lockservice.client.internal.UniqueNames;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -125,7 +126,7 @@ public final class DistributedDoubleBarrier {
     }
 
     private final class EnterCondition implements Waiting.Condition<Pass> {
-        private final String id = RecipeNodes.uniqueName(session.client());
+        private final String id = UniqueNames.from(session.client().newIdempotencyKey());
         private @Nullable Future<HeldLock> memberLock;
 
         /**

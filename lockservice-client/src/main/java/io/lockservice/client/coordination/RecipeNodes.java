@@ -10,22 +10,14 @@ import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.engine.Outcomes;
 import io.vertx.core.Future;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 /** Names and reads the nodes of the recipes in this package, for which a missing node is no failure. */
 final class RecipeNodes {
     private RecipeNodes() {}
-
-    /** A component that no other program chooses. It follows from a key of the client, so that a seed repeats it in tests. */
-    static String uniqueName(LockServiceClient client) {
-        return UUID.nameUUIDFromBytes(client.newIdempotencyKey().getBytes(StandardCharsets.UTF_8))
-                .toString();
-    }
 
     /** The last component of a node's name. */
     static String id(Stat node) {

@@ -11,6 +11,7 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.UniqueNames;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ record SemaphoreNodes(String name, int permits) {
     }
 
     String newTicket(LockServiceClient client) {
-        return tickets() + "/" + RecipeNodes.uniqueName(client);
+        return tickets() + "/" + UniqueNames.from(client.newIdempotencyKey());
     }
 
     private String tickets() {

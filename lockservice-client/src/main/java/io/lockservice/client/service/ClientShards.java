@@ -7,6 +7,7 @@ import io.lockservice.Shards;
 import io.lockservice.client.Pending;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.election.Campaign;
+import io.lockservice.client.internal.UniqueNames;
 import io.lockservice.client.shard.ShardElection;
 import io.lockservice.client.shard.ShardOptions;
 import io.lockservice.client.shard.ShardOwnership;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -41,7 +41,8 @@ final class ClientShards implements Shards, Resource {
         this.work = work;
         this.kind = LockKind.of(options, LockKind.Use.SHARDS);
         // All copies of a program have the same name, so that cannot be the id.
-        ShardOptions own = ShardOptions.named(UUID.randomUUID().toString()).withSession(session);
+        ShardOptions own = ShardOptions.named(UniqueNames.from(calls.client.newIdempotencyKey()))
+                .withSession(session);
         this.member = ShardOwnership.joinWith(
                 calls.client,
                 calls.fullName(directory),

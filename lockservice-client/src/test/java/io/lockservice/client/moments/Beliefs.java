@@ -63,7 +63,15 @@ final class Beliefs {
     }
 
     void permit(String who, HeldLock permit, String semaphore, int permits) {
-        add(new Belief(who, permit.name(), permit.token(), semaphore, WHOLE / permits, permit::isHeld));
+        permit(who, permit.name(), permit.token(), semaphore, permits, permit::isHeld);
+    }
+
+    void permit(String who, String name, long token, String semaphore, int permits, BooleanSupplier isHeld) {
+        add(new Belief(who, name, token, semaphore, WHOLE / permits, isHeld));
+    }
+
+    void sharedLock(String who, String name, long token, BooleanSupplier isHeld) {
+        add(new Belief(who, name, token, name, READER, isHeld));
     }
 
     /** An ephemeral node of a session of {@code who}. */
@@ -79,6 +87,11 @@ final class Beliefs {
     /** An operator takes this away. Its holder cannot know that at once. */
     void excuse(String name, long token) {
         excused.add(name + " " + token);
+    }
+
+    /** Whether an operator has ever taken the lock of this name, or one below it. */
+    boolean wasTaken(String name) {
+        return excused.stream().anyMatch(each -> each.startsWith(name + " ") || each.startsWith(name + "/"));
     }
 
     /** Holds at every moment: the cell has what a program believes, and no two believe in what only one may have. */

@@ -1,5 +1,6 @@
 package io.lockservice.client.moments;
 
+import io.lockservice.CellException;
 import io.lockservice.client.LockServiceException;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
@@ -34,6 +35,7 @@ final class Futures {
 
     private static boolean isDocumented(Throwable failure) {
         return failure instanceof LockServiceException
+                || failure instanceof CellException
                 || failure instanceof CancellationException
                 || (failure instanceof IllegalStateException
                         && String.valueOf(failure.getMessage()).contains("closed"));

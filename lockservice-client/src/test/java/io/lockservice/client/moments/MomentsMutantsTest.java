@@ -9,16 +9,21 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Plants wrong rules into the client, and fails if the runs of {@link MomentsTest}, or the test of a lease, miss it. */
 @Tag("long")
 class MomentsMutantsTest {
     private static final int MAX_SEEDS = 30;
+    private static final int MAX_SEEDS_OF_A_CHECKER = 200;
 
     @TempDir
     Path directory;
@@ -55,6 +60,18 @@ class MomentsMutantsTest {
         MutantLoader mutant = new MutantLoader(directory, "watch/Feed", "isLast || isBusy", "isLast");
 
         assertThat(firstFault(mutant, "searchWatches")).containsPattern("a (watch gets|watch lacks|copy has)");
+    }
+
+    @Tag("mutants")
+    @ParameterizedTest
+    @EnumSource
+    void aWrongRuleOfLockServiceIsFound(ServiceMutant rule) throws Exception {
+        Method search = new MutantLoader(directory, rule.type, rule.from, rule.to)
+                .loadClass(MomentsMutantsTest.class.getName())
+                .getDeclaredMethod("searchService", String.class);
+
+        assertThat((String) ReflectionSupport.invokeMethod(search, null, rule.name()))
+                .containsPattern(rule.complaint);
     }
 
     @Test
@@ -99,12 +116,24 @@ class MomentsMutantsTest {
         return search(Recipe.WATCH, List.of(new Moment(Kind.LATE_ANSWER)));
     }
 
+    /** Goes on after the complaint of another checker, which may be the first to see the same rule. */
+    static String searchService(String name) {
+        ServiceMutant rule = ServiceMutant.valueOf(name);
+        Moment moment = new Moment(rule.moment);
+        return faults(rule.recipe, List.of(moment, moment, moment), MAX_SEEDS_OF_A_CHECKER)
+                .filter(Pattern.compile(rule.complaint).asPredicate())
+                .findFirst()
+                .orElse("no such fault");
+    }
+
     private static String search(Recipe recipe, List<Moment> moments) {
-        return LongStream.range(0, MAX_SEEDS)
+        return faults(recipe, moments, MAX_SEEDS).findFirst().orElse("no fault");
+    }
+
+    private static Stream<String> faults(Recipe recipe, List<Moment> moments, int seeds) {
+        return LongStream.range(0, seeds)
                 .mapToObj(seed -> Run.of(new Plan(seed, recipe, moments)).firstFault())
                 .filter(Objects::nonNull)
-                .map(AssertionError::toString)
-                .findFirst()
-                .orElse("no fault");
+                .map(AssertionError::toString);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,18 @@ class MomentsTest {
     @Test
     void theRoundOfADoubleBarrierEndsIfOneMemberCancelsAndTheOtherDies() {
         passed(50_339, Run.of(Plan.of(50_339, Recipe.DOUBLE_BARRIER, 3_604)));
+    }
+
+    /** Only late answers bring a grant without time to use it, or a new leader while a watch asks for the last one. */
+    @ParameterizedTest
+    @EnumSource(names = {"SERVICE_LOCK", "SERVICE_LEADER_WATCH"})
+    void lockServiceCopesWithManyLateAnswers(Recipe recipe) {
+        Moment late = new Moment(Moment.Kind.LATE_ANSWER);
+        for (int seed = 0; seed < 12; seed++) {
+            assertThat(Run.of(new Plan(seed, recipe, List.of(late, late, late))).firstFault())
+                    .as("seed " + seed)
+                    .isNull();
+        }
     }
 
     /** A machine that stalls for seconds can change a run with real threads, see {@link ProgramThread}. */

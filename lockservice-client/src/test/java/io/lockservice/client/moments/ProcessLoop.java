@@ -2,6 +2,7 @@ package io.lockservice.client.moments;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.virtual.VirtualTime;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -10,6 +11,7 @@ final class ProcessLoop implements Loop {
     private final VirtualTime.Machine machine;
     private final Dice dice;
     private final Runnable afterEachTask;
+    private Executor offloaded = Loop.super::offload;
     private boolean isInTask;
     private boolean isClosed;
 
@@ -61,6 +63,17 @@ final class ProcessLoop implements Loop {
     @Override
     public ExecutorService newThread(String name) {
         return new SlowThread(machine, dice, afterEachTask);
+    }
+
+    /** From now on {@code threads} runs what the client offloads. A {@link SlowThread} is cheaper, but cannot block. */
+    void offloadTo(Executor threads) {
+        offloaded = threads;
+    }
+
+    @Override
+    public void offload(Runnable task) {
+        ProgramThread.awaitTurn();
+        offloaded.execute(task);
     }
 
     private void refuseIfClosed() {

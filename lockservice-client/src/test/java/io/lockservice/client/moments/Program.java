@@ -38,6 +38,8 @@ final class Program {
     private final List<Exposure> exposures = new ArrayList<>();
     private final Set<Session> closedSessions = new HashSet<>();
     private @Nullable Future<Session> session;
+    private @Nullable Service service;
+    private long resumedMs = -1;
     private boolean isClosed;
 
     /** Something that a bad moment of this kind does, as long as {@code until} is not complete. */
@@ -72,7 +74,32 @@ final class Program {
         return session;
     }
 
+    /** The {@code LockService} that all rounds of this program share. It is replaced once its close has begun. */
+    Service service() {
+        if (service == null || service.isClosing()) {
+            loop.offloadTo(task -> watch(
+                    "an offloaded task",
+                    start(SlowThread.delayMs(dice), thread -> task.run()).done()));
+            service = new Service(this);
+        }
+        return service;
+    }
+
+    /** Notes the end of a pause or a suspension. */
+    void resumes() {
+        resumedMs = world.time.elapsedMs();
+    }
+
+    /** Whether the process has run without a pause since that time. Only the running process may ask. */
+    boolean hasRunSince(long ms) {
+        return resumedMs < ms;
+    }
+
+    /** Closes the service too, which has a session of its own. */
     void closeSession() {
+        if (service != null) {
+            service.close();
+        }
         if (session != null && session.succeeded()) {
             Session open = session.result();
             boolean wasSafe = open.isSafe();
@@ -139,10 +166,17 @@ final class Program {
     }
 
     Future<Void> inThread(ProgramThread.Body body) {
-        ProgramThread thread = new ProgramThread(machine, body);
-        threads.add(thread);
+        ProgramThread thread = start(0, body);
         exposeTo(Kind.INTERRUPT, thread.done(), thread::interrupt);
-        return thread.done().andThen(ignored -> threads.remove(thread));
+        return thread.done();
+    }
+
+    /** Starts a thread that no bad moment interrupts. */
+    ProgramThread start(long delayMs, ProgramThread.Body body) {
+        ProgramThread thread = new ProgramThread(machine, delayMs, this::afterTask, body);
+        threads.add(thread);
+        thread.done().onComplete(ignored -> threads.remove(thread));
+        return thread;
     }
 
     /** A bad moment of this kind runs {@code action}, unless {@code until} is complete by then. */

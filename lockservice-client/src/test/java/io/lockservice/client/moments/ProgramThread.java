@@ -3,14 +3,19 @@ package io.lockservice.client.moments;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A real thread for calls that block. It takes turns with the thread of the run, so that a seed still decides the order: virtual
- * time stands still until this thread has ended, sleeps, or waits for a future of the client.
+ * time stands still until this thread has ended, sleeps, or waits for a future or a latch of the client.
  *
  * <p>The limits of the client's blocking waits are in real time, and a run is over before they are reached.
  */
@@ -19,25 +24,40 @@ final class ProgramThread {
     private static final long LOOK_AGAIN_NANOS = 20_000;
 
     private final VirtualTime.Machine machine;
-    private final Thread thread;
+    private final Runnable afterEachTurn;
+    private final Carrier thread;
     private final Promise<Void> done = Promise.promise();
     private volatile boolean hasTurn;
-    private volatile boolean hasEnded;
     private volatile boolean isAbandoned;
     private volatile @Nullable Throwable failure;
     private boolean isDue;
+    private boolean hasInterrupt;
+
+    /** What the thread was parked with when its last turn ended. The thread's present state would depend on the scheduler. */
+    private @Nullable Object blocker;
 
     /** Code that blocks. */
     interface Body {
         void run(ProgramThread thread) throws InterruptedException;
     }
 
-    ProgramThread(VirtualTime.Machine machine, Body body) {
+    ProgramThread(VirtualTime.Machine machine, long delayMs, Runnable afterEachTurn, Body body) {
         this.machine = machine;
-        thread = new Thread(() -> run(body), "a thread of a program");
+        this.afterEachTurn = afterEachTurn;
+        thread = new Carrier(() -> run(body));
         thread.setDaemon(true);
         thread.start();
-        continueIn(0);
+        continueIn(delayMs);
+    }
+
+    static ProgramThread current() {
+        return Objects.requireNonNull(CURRENT.get());
+    }
+
+    /** Whether the caller is such a thread, in a run that is not over. */
+    static boolean isCaller() {
+        ProgramThread self = CURRENT.get();
+        return self != null && !self.isAbandoned;
     }
 
     /** A thread that the client has woken calls this before it touches anything of the run. Other threads just pass. */
@@ -72,14 +92,45 @@ final class ProgramThread {
         awaitTurn();
     }
 
+    /** Waits until {@code event} is complete. Called by the body. */
+    void await(Future<?> event) throws InterruptedException {
+        awaitTurn();
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        event.onComplete(ignored -> {
+            over.complete(true);
+            continueIfWoken();
+        });
+        try {
+            over.get();
+        } catch (ExecutionException e) {
+            throw new AssertionError(e);
+        } finally {
+            awaitTurn();
+        }
+    }
+
+    /**
+     * The interrupt arrives with the thread's next turn, or the thread could take a monitor of the client out of turn. But a hold opens
+     * its latch right after the interrupt, and must then find the interrupt in order to clear it.
+     */
     void interrupt() {
-        thread.interrupt();
-        continueIfWoken();
+        if (blocker instanceof AbstractQueuedSynchronizer) {
+            thread.interruptNow();
+        } else {
+            hasInterrupt = true;
+        }
+        wake();
     }
 
     /** Called after each task of the process, which may have completed what this thread waits for. */
     void continueIfWoken() {
-        if (!isDue && !done().isComplete() && !waitsForClient()) {
+        if (!blocks(blocker)) {
+            wake();
+        }
+    }
+
+    private void wake() {
+        if (!isDue && !hasTurn && !done().isComplete()) {
             continueIn(0);
         }
     }
@@ -87,43 +138,79 @@ final class ProgramThread {
     /** Ends a thread that a failed run leaves behind. */
     void abandon() {
         isAbandoned = true;
-        thread.interrupt();
+        thread.interruptNow();
     }
 
     private void run(Body body) {
         CURRENT.set(this);
         try {
             awaitTurn();
-            body.run(this);
+            try {
+                body.run(this);
+            } finally {
+                awaitTurn();
+            }
         } catch (InterruptedException e) {
             failure = new CancellationException("the thread was interrupted");
         } catch (RuntimeException | AssertionError e) {
             failure = e;
-        } finally {
-            hasEnded = true;
         }
     }
 
     private void continueIn(long ms) {
         isDue = true;
-        machine.after(ms, () -> {
-            isDue = false;
-            hasTurn = true;
-            LockSupport.unpark(thread);
-            while (hasTurn && !hasEnded && !waitsForClient()) {
-                LockSupport.parkNanos(LOOK_AGAIN_NANOS);
-            }
-            hasTurn = false;
-            if (hasEnded) {
-                done.complete(null, failure);
-            }
-        });
+        machine.after(ms, this::takeTurn);
     }
 
-    /** A thread that waits for a {@code CompletableFuture} is parked with a blocker that knows whether the wait is over. */
-    private boolean waitsForClient() {
-        return !thread.isInterrupted()
-                && LockSupport.getBlocker(thread) instanceof ForkJoinPool.ManagedBlocker blocker
-                && !blocker.isReleasable();
+    private void takeTurn() {
+        isDue = false;
+        blocker = null;
+        if (hasInterrupt) {
+            hasInterrupt = false;
+            thread.interruptNow();
+        }
+        hasTurn = true;
+        LockSupport.unpark(thread);
+        // The client asks whether the thread of a holder is alive, so the turn lasts until it has died.
+        while (hasTurn && thread.isAlive() && blocker == null) {
+            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            Object parkedWith = thread.isInterrupted() ? null : LockSupport.getBlocker(thread);
+            blocker = blocks(parkedWith) ? parkedWith : null;
+        }
+        hasTurn = false;
+        if (!thread.isAlive()) {
+            done.complete(null, failure);
+        }
+        afterEachTurn.run();
+    }
+
+    /** The blocker of a {@code CompletableFuture} knows whether the wait is over. That of a latch has the count in its text. */
+    private static boolean blocks(@Nullable Object blocker) {
+        if (blocker instanceof ForkJoinPool.ManagedBlocker ofFuture) {
+            return !ofFuture.isReleasable();
+        }
+        return blocker != null
+                && blocker.getClass().getNestHost() == CountDownLatch.class
+                && !blocker.toString().contains("State = 0");
+    }
+
+    /** Lets the run see the interrupts that the client sends. */
+    private final class Carrier extends Thread {
+        Carrier(Runnable body) {
+            super(body, "a thread of a program");
+        }
+
+        @Override
+        public void interrupt() {
+            if (equals(Thread.currentThread())) {
+                interruptNow();
+            } else {
+                ProgramThread.this.interrupt();
+            }
+        }
+
+        void interruptNow() {
+            super.interrupt();
+        }
     }
 }

@@ -1,6 +1,6 @@
 package io.lockservice.client.moments;
 
-/** The recipes of the client. */
+/** The recipes of the full client, and then those of {@code LockService}. */
 enum Recipe {
     LOCK,
     READ_WRITE_LOCK,
@@ -17,7 +17,13 @@ enum Recipe {
     COUNTER,
     REGISTRATION,
     SHEDLOCK,
-    WATCH;
+    WATCH,
+    SERVICE_LOCK,
+    SERVICE_LOCK_ALL,
+    SERVICE_PERMIT,
+    SERVICE_ELECTION,
+    SERVICE_SHARDS,
+    SERVICE_LEADER_WATCH;
 
     Rounds rounds(World world) {
         return switch (this) {
@@ -37,6 +43,12 @@ enum Recipe {
             case REGISTRATION -> new RegistrationRounds(world);
             case SHEDLOCK -> new ShedLockRounds();
             case WATCH -> new WatchRounds(world);
+            case SERVICE_LOCK -> ServiceLockRounds::lock;
+            case SERVICE_LOCK_ALL -> ServiceLockRounds::lockAll;
+            case SERVICE_PERMIT -> ServiceLockRounds::permit;
+            case SERVICE_ELECTION -> new ServiceElectionRounds(world);
+            case SERVICE_SHARDS -> new ServiceShardRounds(world);
+            case SERVICE_LEADER_WATCH -> new LeaderWatchRounds(world);
         };
     }
 }

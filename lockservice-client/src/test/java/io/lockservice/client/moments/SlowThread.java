@@ -22,13 +22,18 @@ final class SlowThread extends AbstractExecutorService {
         this.afterEachTask = afterEachTask;
     }
 
+    /** How long a task waits for its thread. */
+    static int delayMs(Dice dice) {
+        return dice.timeMs(dice.percent(10) ? 5_000 : 100);
+    }
+
     @Override
     public void execute(Runnable task) {
         if (isShutdown) {
             throw new RejectedExecutionException("the thread has ended");
         }
         tasks.add(task);
-        machine.after(dice.timeMs(dice.percent(10) ? 5_000 : 100), () -> {
+        machine.after(delayMs(dice), () -> {
             tasks.remove().run();
             afterEachTask.run();
         });

@@ -100,6 +100,7 @@ final class Storm {
         stop.run();
         return lasting(true, lastsMs, () -> {
             stopped.remove(victim);
+            victim.resumes();
             resume.run();
         });
     }

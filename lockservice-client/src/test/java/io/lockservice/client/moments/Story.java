@@ -18,6 +18,7 @@ final class Story extends Handler {
     private final VirtualTime time;
     private final List<String> lines = new ArrayList<>();
     private final Set<String> marks = new TreeSet<>();
+    private final Set<String> allowedErrors = new TreeSet<>();
     private final long threadId = Thread.currentThread().getId();
     private @Nullable AssertionError fault;
     private boolean isTrial;
@@ -37,6 +38,11 @@ final class Story extends Handler {
     /** Notes that the run has reached something, so that a test can see what its seeds have covered. */
     void mark(String reached) {
         marks.add(reached);
+    }
+
+    /** The client may log errors that contain this text. */
+    void allowError(String part) {
+        allowedErrors.add(part);
     }
 
     /** Does not throw, because the client catches what a listener throws. */
@@ -79,11 +85,12 @@ final class Story extends Handler {
     /** Threads that earlier tests have left behind may log as well. */
     @Override
     public void publish(LogRecord entry) {
-        if (entry.getLongThreadID() != threadId) {
+        if (entry.getLongThreadID() != threadId && !ProgramThread.isCaller()) {
             return;
         }
+        ProgramThread.awaitTurn();
         tell("log", entry.getMessage());
-        if (entry.getLevel().equals(Level.SEVERE)) {
+        if (entry.getLevel().equals(Level.SEVERE) && allowedErrors.stream().noneMatch(entry.getMessage()::contains)) {
             fault("an error was logged: " + entry.getMessage(), entry.getThrown());
         }
     }

@@ -1,0 +1,142 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.CellException;
+import io.lockservice.Hold;
+import io.lockservice.LockLostException;
+import io.lockservice.WriteOption;
+import io.lockservice.api.Sequencer;
+import io.lockservice.client.virtual.Cell;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.CancellationException;
+
+/** The work of a thread under one {@link Hold}, with the checks of what a hold promises. */
+final class Holding {
+    private static final String FILE = Cell.ROOT + "/fenced";
+
+    /** The client's timers count whole milliseconds. */
+    private static final long ROUNDING_MS = 2;
+
+    final Hold hold;
+
+    /** The node of the hold's last lock. */
+    final String node;
+
+    private final Service service;
+    private final Program program;
+    private final World world;
+    private final WriteOption fence;
+    private final Promise<Void> told = Promise.promise();
+    private long stopsByMs;
+    private boolean isWorking = true;
+    private boolean isOver;
+
+    Holding(Service service, Hold hold) {
+        this.service = service;
+        this.program = service.program;
+        this.world = program.world;
+        this.hold = hold;
+        this.node = Sequencer.parse(hold.sequencer()).orElseThrow().name();
+        this.fence = WriteOption.fencedBy(hold);
+        hold.onLost(told::tryComplete);
+        service.gave(hold);
+    }
+
+    /**
+     * Whether the program relies on the lock. After the hold has ended, running work has the manual's time to stop: a second, or a sixth
+     * of a short lease.
+     */
+    boolean isReliedOn() {
+        long nowMs = world.time.elapsedMs();
+        isOver = isOver || !hold.isHeld();
+        if (!isOver) {
+            stopsByMs = nowMs + Math.min(1_000, program.options.leaseMs() / 6) - ROUNDING_MS;
+        }
+        return !isOver || (isWorking && nowMs < stopsByMs);
+    }
+
+    void believeExclusive() {
+        world.beliefs.lock(program.name, node, hold.token(), this::isReliedOn);
+    }
+
+    /** Works for a while, or until the listener tells of a loss. Then closes the hold. */
+    void workAndClose() throws InterruptedException {
+        boolean wroteAfterLoss = false;
+        try {
+            ProgramThread.current().await(Future.any(program.work(), told.future()));
+            finishStep();
+            boolean wasLost = !hold.isHeld();
+            wroteAfterLoss = writes() && wasLost;
+        } finally {
+            String loss = close();
+            // These two reasons leave all locks with the session, so that the last write may succeed.
+            boolean mayWrite = loss.endsWith("renew its lease in time") || loss.endsWith("its client was closed");
+            world.story.expect(
+                    !wroteAfterLoss || mayWrite, () -> program.name + " has written although it knew that " + loss);
+        }
+    }
+
+    /** The work of a leader. It waits for the end of its hold or for the interrupt, or it ends by itself, perhaps with an error. */
+    void lead() throws InterruptedException {
+        believeExclusive();
+        try {
+            if (program.dice.percent(30)) {
+                hold.waitLost();
+            } else {
+                ProgramThread.current()
+                        .await(
+                                program.dice.percent(50)
+                                        ? program.stand()
+                                        : Promise.promise().future());
+            }
+        } finally {
+            try {
+                finishStep();
+                var unused = writes();
+            } finally {
+                isWorking = false;
+            }
+        }
+        if (!world.isCalm() && program.dice.percent(30)) {
+            throw new UnsupportedOperationException("the work has a bug");
+        }
+    }
+
+    /** Work does not stop at once, and now and then it hangs for longer than a close waits. */
+    private void finishStep() {
+        ProgramThread.awaitTurn();
+        ProgramThread.current()
+                .sleep(program.dice.timeMs(program.dice.percent(10) && !world.isCalm() ? 20_000 : 1_500));
+    }
+
+    /** Whether a fenced write succeeds. It must not if the cell had ended the grant before. */
+    private boolean writes() throws InterruptedException {
+        boolean wasGranted = world.cell.isGranted(node, hold.token());
+        try {
+            service.call(
+                    () -> service.api.write(FILE, "", fence),
+                    () -> service.api.async().write(FILE, "", fence));
+        } catch (CellException | CancellationException failure) {
+            world.story.tell(program.name, "cannot write: " + failure);
+            return false;
+        }
+        world.story.expect(wasGranted, () -> program.name + " has written without the lock of " + hold);
+        return true;
+    }
+
+    /** Returns what the close says of a loss; empty if there was none. */
+    String close() {
+        isWorking = false;
+        boolean wasHeld = hold.isHeld();
+        String loss = "";
+        try {
+            hold.close();
+        } catch (LockLostException e) {
+            loss = String.valueOf(e.getMessage());
+            program.watch("the news of a loss", told.future());
+        }
+        ProgramThread.awaitTurn();
+        world.story.expect(wasHeld == loss.isEmpty(), () -> "close and isHeld disagree on the loss of " + hold);
+        return loss;
+    }
+}

@@ -1,0 +1,122 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.CellException;
+import io.lockservice.Hold;
+import io.lockservice.LockService;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.service.LockServices;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** A program's {@link LockService}, from its start to its close. Its calls are made on a {@link ProgramThread}. */
+final class Service {
+    /** The refusals that a run draws, and that no wait outlasts. */
+    private static final List<String> FINAL =
+            List.of("permission-denied", "cannot-roll-back", "version-gone", "content-too-large");
+
+    final Program program;
+    final LockService api;
+
+    private final Story story;
+    private final List<Hold> holds = new ArrayList<>();
+    private boolean isClosing;
+    private boolean isClosed;
+
+    /** A call that blocks. */
+    interface Blocking<T> {
+        T call() throws InterruptedException;
+    }
+
+    /** The program has cancelled a call itself. */
+    private static final class Cancelled extends CancellationException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    Service(Program program) {
+        this.program = program;
+        this.story = program.world.story;
+        this.api = LockServices.over(program.client, program.options);
+    }
+
+    /** Makes a call in one of its two forms. An interrupt cancels either. */
+    <T> T call(Blocking<T> blocking, Supplier<CompletableFuture<T>> async) throws InterruptedException {
+        return call(program.dice.percent(50) ? blocking : () -> await(async.get()));
+    }
+
+    /** Returns or throws in the thread's turn. */
+    <T> T call(Blocking<T> blocking) throws InterruptedException {
+        try {
+            return blocking.call();
+        } catch (LockServiceException | IllegalStateException e) {
+            ProgramThread.awaitTurn();
+            story.expect(e instanceof Cancelled, () -> "LockService throws what is no CellException: " + e);
+            throw e;
+        } finally {
+            ProgramThread.awaitTurn();
+        }
+    }
+
+    /** Waits for a future of the service, which a bad moment may cancel. */
+    <T> T await(CompletableFuture<T> result) throws InterruptedException {
+        // A thread that waited for the result itself could run the client's stages out of turn.
+        Future<T> ended = Future.fromCompletionStage(result);
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        program.exposeTo(Kind.CANCEL, ended, () -> isCancelled.set(result.cancel(true)));
+        try {
+            ProgramThread.current().await(ended);
+        } catch (InterruptedException e) {
+            if (result.cancel(true)) {
+                throw e;
+            }
+        }
+        if (isCancelled.get()) {
+            throw new Cancelled();
+        } else if (ended.failed()) {
+            throw ended.cause() instanceof RuntimeException thrown ? thrown : new CompletionException(ended.cause());
+        }
+        return ended.result();
+    }
+
+    /** A wait without a limit ends only with a refusal that lasts, or with the close. */
+    void expectFinal(String what, CellException failure) {
+        story.expect(
+                isClosing() || FINAL.contains(failure.code()),
+                () -> program.name + ": " + what + " has no limit, but ends with " + failure);
+    }
+
+    /** Notes a hold that the close must end. */
+    void gave(Hold hold) {
+        holds.add(hold);
+        expectNoHoldIfClosed();
+    }
+
+    /** Closes on a thread that holds no lock, as a shutdown hook does. */
+    void close() {
+        isClosing = true;
+        ProgramThread closer = program.start(0, thread -> {
+            api.close();
+            ProgramThread.awaitTurn();
+            isClosed = true;
+            expectNoHoldIfClosed();
+        });
+        program.watch("closing the service", closer.done());
+    }
+
+    /** Whether the program has begun to close the service or its client. */
+    boolean isClosing() {
+        return isClosing || program.isClosed();
+    }
+
+    private void expectNoHoldIfClosed() {
+        story.expect(
+                !isClosed || holds.stream().noneMatch(Hold::isHeld),
+                () -> program.name + " has a hold that outlives its service");
+    }
+}

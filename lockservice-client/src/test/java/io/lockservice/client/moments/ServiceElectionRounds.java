@@ -1,0 +1,97 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.CellException;
+import io.lockservice.Hold;
+import io.lockservice.LeaderWork;
+import io.lockservice.LockOption;
+import io.lockservice.client.virtual.Cell;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Candidates of {@code LockService}, whose work returns, fails or is stopped. In the calm one of them leads, and no other works. */
+final class ServiceElectionRounds implements Rounds {
+    private static final String NAME = Cell.ROOT + "/primary";
+
+    private final World world;
+    private final List<Candidate> standing = new ArrayList<>();
+    private final List<Hold> working = new ArrayList<>();
+
+    ServiceElectionRounds(World world) {
+        this.world = world;
+        world.story.allowError("the leader's work for " + NAME + " failed");
+        // The candidate judges the reason itself.
+        world.story.allowError("this program is no longer a candidate for " + NAME);
+    }
+
+    @Override
+    public int maxStrands() {
+        return 2;
+    }
+
+    @Override
+    public Future<?> round(Program program, String strand) {
+        Candidate candidate = new Candidate(program.service());
+        standing.add(candidate);
+        world.beliefs.interest(program.name, NAME, () -> standing.contains(candidate));
+        return program.inThread(candidate::stand).andThen(ended -> standing.remove(candidate));
+    }
+
+    @Override
+    public void expectSettled() {
+        world.story.expect(
+                working.size() == (standing.isEmpty() ? 0 : 1)
+                        && working.stream().allMatch(Hold::isHeld),
+                () -> NAME + " has " + standing.size() + " candidates, and work runs under " + working);
+    }
+
+    private final class Candidate implements LeaderWork<RuntimeException> {
+        private final Service service;
+        private final Program program;
+        private boolean hasFinished;
+
+        Candidate(Service service) {
+            this.service = service;
+            this.program = service.program;
+        }
+
+        void stand(ProgramThread thread) {
+            LockOption[] options = {
+                LockOption.retryOnError(), LockOption.stopTimeout(Duration.ofMillis(program.dice.timeMs(30_000)))
+            };
+            program.stand().onComplete(over -> thread.interrupt());
+            try {
+                service.call(() -> elect(options));
+                world.story.expect(
+                        hasFinished || service.isClosing(),
+                        () -> program.name + " is no candidate any more, without a reason");
+            } catch (CellException failure) {
+                service.expectFinal("the candidacy", failure);
+            } catch (InterruptedException e) {
+                world.story.tell(program.name, "has withdrawn");
+            }
+        }
+
+        private boolean elect(LockOption[] options) throws InterruptedException {
+            if (program.dice.percent(50)) {
+                service.api.elect(NAME, this, options);
+            } else {
+                service.await(service.api.async().startCandidacy(NAME, this, options));
+            }
+            return true;
+        }
+
+        @Override
+        public void lead(Hold hold) throws InterruptedException {
+            working.add(hold);
+            hasFinished = false;
+            try {
+                new Holding(service, hold).lead();
+                hasFinished = hold.isHeld();
+            } finally {
+                working.remove(hold);
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.client.moments.Moment.Kind;
+
+/** Wrong rules for {@code LockService}. Each names the recipe and the moment that show it, and the checker that must then complain. */
+enum ServiceMutant {
+    NO_TIME_TO_STOP(
+            "service/ClientHold",
+            "Lease.stopMarginMs(session.leaseMs())",
+            "0",
+            Recipe.SERVICE_LOCK,
+            Kind.LOST_REQUEST,
+            "but the cell does not|too many at once"),
+    A_GRANT_WITHOUT_TIME(
+            "lock/LockWait",
+            " || !hasTime(lock.session())",
+            "",
+            Recipe.SERVICE_LOCK,
+            Kind.LATE_ANSWER,
+            "is lost on arrival"),
+    A_LIMIT_THAT_IS_IGNORED(
+            "service/Locks",
+            "wanted, limit, LOG",
+            "wanted, null, LOG",
+            Recipe.SERVICE_LOCK,
+            Kind.OUTAGE,
+            "with the limit"),
+    AN_OUTAGE_ENDS_A_WAIT(
+            "lock/LockWait",
+            "else if (goesOn(failure))",
+            "else if (false)",
+            Recipe.SERVICE_LOCK,
+            Kind.OUTAGE,
+            "has no limit"),
+    A_CANCELLED_GRANT_STAYS(
+            "service/Calls", "discard(value);", "", Recipe.SERVICE_LOCK, Kind.CANCEL, "does not know of"),
+    A_LOSS_WITHOUT_NEWS(
+            "service/ClientHold",
+            "listeners.forEach(calls::offLoop);",
+            "",
+            Recipe.SERVICE_LOCK,
+            Kind.FORCED_RELEASE,
+            "still open.*the news of a loss"),
+    A_CLOSE_HIDES_THE_LOSS(
+            "service/ClientHold",
+            "throwIfLost();",
+            "",
+            Recipe.SERVICE_LOCK,
+            Kind.FORCED_RELEASE,
+            "close and isHeld disagree"),
+    A_FAILURE_OF_THE_FULL_CLIENT(
+            "service/Calls",
+            "Failures::translated",
+            "failure -> failure",
+            Recipe.SERVICE_LOCK,
+            Kind.OUTAGE,
+            "no CellException"),
+    A_WRITE_WITHOUT_ITS_FENCE(
+            "service/WriteFence",
+            "return sender.apply(write.fencedBy(granted));",
+            "return sender.apply(write);",
+            Recipe.SERVICE_ELECTION,
+            Kind.FORCED_RELEASE,
+            "written without the lock"),
+    ONLY_THE_LAST_LOCK_FENCES(
+            "service/ClientHold",
+            "all.size() == 1",
+            "true",
+            Recipe.SERVICE_LOCK_ALL,
+            Kind.FORCED_RELEASE,
+            "written although it knew"),
+    A_LOCK_IS_LEFT_OUT(
+            "service/Locks", ".distinct()", ".skip(1)", Recipe.SERVICE_LOCK_ALL, Kind.PAUSE, "lacks the lock"),
+    ONE_PERMIT_TOO_MANY(
+            "service/LockKind",
+            "semaphore.count()",
+            "semaphore.count() + 1",
+            Recipe.SERVICE_PERMIT,
+            Kind.PAUSE,
+            "too many at once"),
+    A_CLOSE_RELEASES_UNDER_WORK(
+            "service/ClientHold",
+            "if (isLeaderExiting() ||",
+            "if (true ||",
+            Recipe.SERVICE_LOCK,
+            Kind.CLOSED_CLIENT,
+            "but the cell does not|too many at once"),
+    A_CLOSE_THAT_DOES_NOTHING(
+            "service/BlockingService",
+            "() -> shutdown(caller)",
+            "Future::succeededFuture",
+            Recipe.SERVICE_LOCK,
+            Kind.CLOSED_SESSION,
+            "outlives its service"),
+    A_CLOSE_LEAVES_THE_SESSION(
+            "service/BlockingService",
+            "sessions.closeWhen(releaseUnused(holds))",
+            "releaseUnused(holds)",
+            Recipe.SERVICE_LOCK,
+            Kind.PAUSE,
+            "the cell keeps \\["),
+    A_LOSS_ENDS_THE_CANDIDACY(
+            "service/Candidacy",
+            "succeededFuture(wasLost)",
+            "succeededFuture(false)",
+            Recipe.SERVICE_ELECTION,
+            Kind.FORCED_RELEASE,
+            "without a reason"),
+    A_FORMER_LEADER_WORKS_ON(
+            "service/LeaderThread",
+            "thread.interrupt();",
+            "",
+            Recipe.SERVICE_ELECTION,
+            Kind.FORCED_RELEASE,
+            "work runs under"),
+    FAILED_WORK_ABANDONS_ITS_SHARD(
+            "service/ClientShards",
+            "EndsAt.NO_ERROR",
+            "EndsAt.ANY_ERROR",
+            Recipe.SERVICE_SHARDS,
+            Kind.DENIAL,
+            "have owners"),
+    AN_OUTDATED_LEADER_STAYS(
+            "service/LeaderWatch",
+            "if (isOutdated)",
+            "if (false)",
+            Recipe.SERVICE_LEADER_WATCH,
+            Kind.LATE_ANSWER,
+            "shows .* instead of"),
+    TWO_CALLS_OF_A_LISTENER_RACE(
+            "service/Changes", "isCalling || ", "", Recipe.SERVICE_LEADER_WATCH, Kind.PAUSE, "a watch goes back"),
+    A_CLOSED_WATCH_GOES_ON(
+            "service/Changes",
+            "if (!isClosed)",
+            "if (true)",
+            Recipe.SERVICE_LEADER_WATCH,
+            Kind.CLOSED_RECIPE,
+            "a closed watch shows");
+
+    final String type;
+    final String from;
+    final String to;
+    final Recipe recipe;
+    final Kind moment;
+
+    /** A regular expression. */
+    final String complaint;
+
+    ServiceMutant(String type, String from, String to, Recipe recipe, Kind moment, String complaint) {
+        this.type = type;
+        this.from = from;
+        this.to = to;
+        this.recipe = recipe;
+        this.moment = moment;
+        this.complaint = complaint;
+    }
+}
