@@ -27,6 +27,9 @@ class ReleasedChartTest {
     private static final String FEATURES = "dns.enabled=true,zookeeper.enabled=true,backup.claim=a,tokens.secret=a,"
             + "prometheus.enabled=true,prometheus.tokenSecret=a,tls.certManager.issuer.name=a,"
             + "service.type=LoadBalancer,service.loadBalancerSourceRanges={10.1.0.0/16},"
+            + "observers.replicas=2,"
+            + "observers.service.type=LoadBalancer,observers.service.loadBalancerSourceRanges={10.1.0.0/16},"
+            + "observers.dnsService.type=LoadBalancer,observers.dnsService.loadBalancerSourceRanges={10.1.0.0/16},"
             + "dns.service.type=LoadBalancer,dns.service.loadBalancerSourceRanges={10.1.0.0/16}";
 
     static List<ReleasedSources> releases() {
@@ -105,7 +108,7 @@ class ReleasedChartTest {
                     : "=" + schema.get("enum").get(1).asText();
         }
         return switch (schema.path("type").asText()) {
-            case "boolean" -> "=" + name.equals("maintenance");
+            case "boolean" -> "=" + name.matches("maintenance|tokens.serviceAccounts");
             case "integer" -> "=" + (schema.path("minimum").asLong() + 1);
             case "object" -> ".sample=other";
             case "array" -> schema.at("/items/type").asText().equals("object") ? "[0].key=other" : "={10.0.0.0/8}";
