@@ -2,6 +2,8 @@ package io.lockservice.client.moments;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.virtual.VirtualTime;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -11,6 +13,7 @@ final class ProcessLoop implements Loop {
     private final VirtualTime.Machine machine;
     private final Dice dice;
     private final Runnable afterEachTask;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
     private Executor offloaded = Loop.super::offload;
     private boolean isInTask;
     private boolean isClosed;
@@ -45,7 +48,9 @@ final class ProcessLoop implements Loop {
             task.run();
         } else {
             refuseIfClosed();
-            machine.after(0, () -> run(task));
+            // A suspension delays timers, so their order alone would let a later task overtake this one.
+            tasks.add(task);
+            machine.after(0, () -> run(tasks.remove()));
         }
     }
 
