@@ -31,6 +31,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.history.Moment;
+import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +176,7 @@ final class DeletedFileLockTest {
         assertFailed(ProblemCode.NO_SUCH_NODE, teams.askInView(A, new Request.GetStat(name(JOB), false)));
         assertNull(teams.cell.whyInvalid(held.sequencer()));
         assertEquals(1, teams.cell.lock(JOB).waiters().size());
+        teams.may(A, new Request.MakeDirectory(name(JOB), false, true));
     }
 
     @Test
@@ -244,16 +246,47 @@ final class DeletedFileLockTest {
     }
 
     @Test
-    void aclsThatAFileHadInCommonWithItsDirectoryAreNotItsOwn() {
-        inView(A, write(JOB, "first"));
-        teams.may(OPERATOR, Teams.setTree("jobs", A));
+    void aclsThatANameHasInheritedAgainAreNotItsOwn() {
         lock(A);
-
-        inView(A, DELETE);
+        teams.may(OPERATOR, set("jobs", A, A, A));
+        inView(A, write(JOB, "first"));
         teams.may(OPERATOR, set("jobs", B, A, null));
-        inView(A, write(JOB, "second"));
+
+        inView(A, transaction(DELETE, write(JOB, "second")));
 
         assertEquals("b a -", teams.acls(JOB));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {JOB, JOB + "/last"})
+    void aDirectoryThatGoesWithItsLastChildLeavesItsLock(String deleted) {
+        teams.may(B, new Request.MakeDirectory(name(JOB), true, true));
+        inView(A, write(JOB + "/last", ""));
+        Grant held = lock(A);
+        teams.expire(B);
+
+        inView(OPERATOR, delete(deleted, true));
+
+        assertEquals(
+                List.of(Event.Type.NODE_DELETED, Event.Type.NODE_DELETED, Event.Type.NODE_CREATED),
+                teams.cell.events());
+        assertNull(teams.cell.whyInvalid(held.sequencer()));
+        teams.may(A, RELEASE);
+        assertFalse(teams.cell.exists(JOB));
+    }
+
+    @Test
+    void aLargeDeletionThatMeetsTheFinishOfTheUpgradeCompletes() {
+        teams = Teams.ofVersion(10);
+        teams.cell.apply(new Command.Continue(1, 0));
+        inView(A, write(JOB, "to do"));
+        lock(A);
+
+        teams.inChunks(
+                new ClientCall(delete("jobs", true), OPERATOR, null, null, null).withFilesView(true),
+                () -> teams.cell.apply(new Command.RaiseLevel(ClusterVersion.of(11))));
+
+        assertFalse(teams.cell.exists("jobs"));
     }
 
     @Test

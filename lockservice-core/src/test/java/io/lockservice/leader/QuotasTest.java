@@ -329,4 +329,17 @@ final class QuotasTest {
                 new Request.OpenHandle(new HandleId("s", digits), ROOT, List.of(HandleMode.READ), List.of(), null, 0),
                 "s");
     }
+
+    @Test
+    void aDeletionThatLeavesALockGivesNoNodeBack() {
+        LeadingAlone leader = with(QUOTAS_NODES, 2);
+        allowed(leader, ClientCall.of(new Request.OpenSession("s", "", 10_000, Map.of())));
+        allowed(leader, acquire(APP, "s", 0));
+        List<Request> both =
+                List.of(delete(APP).request(), write(ROOT.child("b"), 0).request());
+        ClientCall move = ClientCall.of(new Request.Transaction(List.of(), both, List.of()));
+
+        refused(leader, QUOTAS_NODES, move.withFilesView(true));
+        allowed(leader, move);
+    }
 }

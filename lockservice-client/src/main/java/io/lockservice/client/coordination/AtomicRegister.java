@@ -71,10 +71,10 @@ public final class AtomicRegister {
      * Returns the same register, with writes allowed only while {@code lock} is held. Once the lock is lost, the cell refuses writes with
      * {@code sequencer-invalid}, even if this program still believes it holds the lock.
      *
-     * @throws IllegalArgumentException if another lock fences this register already. For a new lock, start from the register without a fence
+     * @throws IllegalArgumentException if a lock of another name fences this register already. A later hold of the same lock replaces the earlier one
      */
     public AtomicRegister fencedBy(HeldLock lock) {
-        if (fencingLock != null) {
+        if (fencingLock != null && !fencingLock.name().equals(lock.name())) {
             Checked.onlyFence(fencingLock.sequencer(), lock.sequencer());
         }
         return new AtomicRegister(client, name, lock, settlingTime);

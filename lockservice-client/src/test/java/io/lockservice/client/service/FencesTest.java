@@ -1,6 +1,7 @@
 package io.lockservice.client.service;
 
 import static io.lockservice.WriteOption.fencedBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -150,6 +151,11 @@ class FencesTest {
         AtomicCounter counter =
                 AtomicCounter.of(client, FILE).fencedBy(locks.get(0)).fencedBy(locks.get(0));
         assertThrows(IllegalArgumentException.class, () -> counter.fencedBy(locks.get(1)));
+        locks.forEach(each -> fixture.now(each.release()));
+        HeldLock later = fixture.now(DistributedLock.of(fixture.session(client))
+                .acquireAsync(locks.get(0).name(), LockOptions.exclusive())
+                .future());
+        assertDoesNotThrow(() -> counter.fencedBy(later));
 
         Operation write = Operation.put("/v1/files" + FILE).fencedBy("first");
         assertEquals(write, write.fencedBy("first"));

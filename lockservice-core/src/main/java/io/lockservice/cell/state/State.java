@@ -320,12 +320,18 @@ public final class State {
         removeIfForsaken(unlink(node, change).name(), change);
     }
 
-    /** Removes a node without children, and gives its lock to a new one. So all but the lock's users see an ordinary deletion. */
+    /** Like {@link #remove}, but a lock in use passes to a new node. So all but the lock's users see an ordinary deletion. */
     public void removeButKeepLock(Node node, Change change) {
-        Name name = node.name();
         Node parent = unlink(node, change);
-        Stamp created = Stamp.created(change.timeMs(), change.author());
-        link(node.successorForLock(change.instanceFor(name), inheritedAcl(name), created), parent, change);
+        if (node.lock().isInUse()) {
+            Stamp created = Stamp.created(change.timeMs(), change.author());
+            link(node.successorForLock(change.instanceFor(node.name()), created), parent, change);
+        } else if (isForsaken(parent)) {
+            if (!parent.lock().isInUse()) {
+                change.goneWithLock(parent.lock());
+            }
+            removeButKeepLock(parent, change);
+        }
     }
 
     /** Takes a node out of its parent, and returns that. */

@@ -138,4 +138,9 @@ public final class Usage {
         Node node = state.namespace().find(name);
         return node == null ? 0 : node.lock().queue().size();
     }
+
+    public boolean isLockInUse(Name name) {
+        Node node = state.namespace().find(name);
+        return node != null && node.lock().isInUse();
+    }
 }

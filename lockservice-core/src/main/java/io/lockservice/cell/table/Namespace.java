@@ -134,7 +134,11 @@ public final class Namespace implements Table {
             names.add(node.name());
         }
         changed(node.name(), before);
-        observer.changed(node.name(), before != null && before.aclGeneration() != node.aclGeneration());
+        observer.changed(
+                node.name(),
+                before != null
+                        && (before.aclGeneration() != node.aclGeneration()
+                                || !before.acl().equals(node.acl())));
         count(before, node);
     }
 
@@ -292,6 +296,11 @@ public final class Namespace implements Table {
     /** Whether a lock in the range is in use. */
     public boolean hasLockIn(NameRange range) {
         return range.coversAny(locksInUse);
+    }
+
+    /** Whether a lock below {@code name} is in use. */
+    public boolean hasLockBelow(Name name) {
+        return !NameRange.below(name).within(locksInUse).isEmpty();
     }
 
     /** The locks with a queue or a lock-delay. Callers must not change the set. */

@@ -179,15 +179,14 @@ public record Node(
     }
 
     /**
-     * The new, empty file that carries the lock on after this node's deletion. It has the same ACLs and creator, so that the users of the lock
+     * The new, empty node that carries the lock on after this node's deletion. It has the same ACLs and creator, so that the users of the lock
      * keep their rights, and no quota grows.
-     *
-     * @param inherited the ACLs that a new node of this name would get
      */
-    public Node successorForLock(long newInstance, Acl inherited, Stamp created) {
-        Draft draft = new Draft(lockFile(name, true, newInstance).inheriting(acl, creator, created));
+    public Node successorForLock(long newInstance, Stamp created) {
+        Node empty = isDirectory() ? lockDirectory(name, newInstance) : lockFile(name, true, newInstance);
+        Draft draft = new Draft(empty.inheriting(acl, creator, created));
         draft.lock = lock.withFirstInstance(lockInstance());
-        draft.aclGeneration = acl.equals(inherited) ? 0 : aclGeneration;
+        draft.aclGeneration = aclGeneration;
         return draft.toNode();
     }
 

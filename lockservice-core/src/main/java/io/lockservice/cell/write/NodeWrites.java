@@ -19,7 +19,6 @@ import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
-import io.lockservice.request.NameRange;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,12 +148,12 @@ public final class NodeWrites {
         return found;
     }
 
-    /** The ACLs of a directory may have changed since a lock in it was taken. */
+    /** The ACLs of a directory may have changed since a lock in it was taken. The ACL generation stays, because nobody sets them. */
     private void inheritAgain(Name name, Change change) {
         for (Node node : nodesOfLocks(name)) {
             Acl acl = state.filesView().aclOf(node.name());
             if (!acl.equals(node.acl())) {
-                state.namespace().put(node.withAcl(acl, change.revision()));
+                state.namespace().put(node.inheriting(acl, node.creator(), node.stamp()));
                 change.event(Event.Type.ACL_CHANGED, node.name(), null, 0);
             }
         }
@@ -282,9 +281,7 @@ public final class NodeWrites {
             return failed(new Problem(
                     ProblemCode.NOT_EMPTY,
                     "'" + name + "' is not empty" + count + "; delete what is in it first, or use recursive=true"));
-        } else if (keepsLocks
-                && node.childCount() > 0
-                && state.namespace().locksInUse(name, name).findAny().isPresent()) {
+        } else if (keepsLocks && node.childCount() > 0 && state.namespace().hasLockBelow(name)) {
             return failed(new Problem(
                     ProblemCode.NOT_EMPTY,
                     "a lock below '" + name
@@ -297,25 +294,21 @@ public final class NodeWrites {
         if (change.isWhole() && state.pendingWork().isLargeDeletion(node, keepsLocks)) {
             change.leaveTree();
             return new Reply.Done();
-        } else if (node.childCount() > 0) {
-            removeAll(state.namespace().lastIn(NameRange.below(name), null, Integer.MAX_VALUE), change);
         }
-        remove(name, keepsLocks, change);
+        removeAll(node.childCount() == 0 ? List.of(name) : state.namespace().subtree(name), keepsLocks, change);
         return new Reply.Done();
     }
 
     /** Removes nodes. Children must come before their parents. */
-    void removeAll(List<Name> names, Change change) {
-        names.forEach(name -> remove(name, false, change));
-    }
-
-    /** Removes a node without children. An ephemeral directory without an owner was already removed with its last child. */
-    void remove(Name name, boolean keepsLock, Change change) {
-        Node doomed = state.namespace().find(name);
-        if (doomed != null && keepsLock && doomed.lock().isInUse()) {
-            state.removeButKeepLock(doomed, change);
-        } else if (doomed != null) {
-            state.remove(doomed, change);
+    void removeAll(List<Name> names, boolean keepsLocks, Change change) {
+        for (Name each : names) {
+            // An ephemeral directory without an owner was already removed with its last child.
+            Node doomed = state.namespace().find(each);
+            if (doomed != null && !keepsLocks) {
+                state.remove(doomed, change);
+            } else if (doomed != null && !(doomed.isForLocks() && doomed.lock().isInUse())) {
+                state.removeButKeepLock(doomed, change);
+            }
         }
     }
 

@@ -53,7 +53,7 @@ final class TreeWrites {
         if (tree.deletes() && evicts(tree, reached == null ? tree.range().top() : reached, change)) {
             return null;
         } else if (tree.isAllowed()) {
-            change(tree.operation(), chunk, change);
+            change(tree, chunk, change);
         } else {
             Problem denied = permissions.deniedBelow(tree.operation(), chunk, call);
             if (denied != null) {
@@ -83,14 +83,14 @@ final class TreeWrites {
     }
 
     private @Nullable Node crowded(Tree tree, Name name) {
-        Node node = name.equals(tree.range().top()) && keepsLock(tree)
-                ? null
-                : state.namespace().find(name);
+        Node node = keepsLock(tree) ? null : state.namespace().find(name);
         return node != null && state.pendingWork().isCrowded(node) ? node : null;
     }
 
+    /** A deletion that has begun before the finish of the upgrade can meet locks below its top, and must end those. */
     private boolean keepsLock(Tree tree) {
-        return state.filesView().keepsLocks(tree.command().call());
+        return state.filesView().keepsLocks(tree.command().call())
+                && !state.namespace().hasLockBelow(tree.range().top());
     }
 
     private boolean hasMore(Tree tree, Name reached) {
@@ -98,10 +98,11 @@ final class TreeWrites {
                 || (tree.deletes() && crowded(tree, tree.range().top()) != null);
     }
 
-    private void change(Operation operation, List<Name> chunk, Change change) {
+    private void change(Tree tree, List<Name> chunk, Change change) {
+        Operation operation = tree.operation();
         NamedAcls set = operation.acls();
         if (set == null) {
-            nodes.removeAll(chunk, change);
+            nodes.removeAll(chunk, keepsLock(tree), change);
         } else if (operation.does(Action.CHANGE_RULES)) {
             acls.spreadRule(set, chunk, change);
         } else {
@@ -113,7 +114,7 @@ final class TreeWrites {
         Operation operation = tree.operation();
         NamedAcls set = operation.acls();
         if (set == null) {
-            nodes.remove(operation.node(), keepsLock(tree), change);
+            nodes.removeAll(List.of(operation.node()), keepsLock(tree), change);
         }
         return set == null || operation.does(Action.CHANGE_RULES) ? new Reply.Done() : acls.setTop(set, change);
     }

@@ -136,10 +136,14 @@ final class QuotaDelta {
         return call.idempotency() == null ? id : call.idempotency().key();
     }
 
-    /** What is below a deleted directory is not counted. */
+    /** What is below a deleted directory is not counted. In the files view, a lock keeps a node. */
     private void delete(Name name) {
         Left node = find(name);
-        if (node.bytes() != ABSENT) {
+        if (node.bytes() != ABSENT
+                && call.filesView()
+                && (locks.getOrDefault(name, false) || usage.isLockInUse(name))) {
+            write(name, 0);
+        } else if (node.bytes() != ABSENT) {
             change(name, node.creator(), -1, -node.bytes());
             nodes.put(name, new Left(ABSENT, ""));
         }

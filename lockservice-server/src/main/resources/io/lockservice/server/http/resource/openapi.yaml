@@ -2204,7 +2204,7 @@ components:
     Sequencer:
       name: Lockservice-Sequencer
       in: header
-      description: refuses the write unless this lock grant is still valid when the write is applied
+      description: refuses the write unless this lock grant is still valid when the write is applied. Two different ones get 400
       schema: {type: string}
     IdempotencyKey:
       name: Idempotency-Key
