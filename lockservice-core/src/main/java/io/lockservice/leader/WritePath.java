@@ -110,7 +110,10 @@ final class WritePath {
      * </ul>
      */
     private boolean isUnauthorized(PendingCall write) {
-        return state.refusalOfCaller(write.call()) != null
+        Problem refusal = state.refusalOfCaller(write.call());
+        // Only the log stores a key. Without that, a late copy of a refused release could end a later grant.
+        return refusal != null
+                && (refusal.code() != ProblemCode.NOT_HELD || write.call().idempotency() == null)
                 && !state.isRepeat(write.requestId(), write.call())
                 && !proposedWrites.hasSameAs(write);
     }

@@ -119,6 +119,21 @@ final class StrangersTest {
     }
 
     @Test
+    void aLateCopyOfARefusedReleaseEndsNoLaterGrant() {
+        Name lock = HOME.child("other");
+        ClientCall release =
+                new ClientCall(new Request.Release(lock), "b", session("b"), new ClientCall.Idempotency("k", 1), null);
+        cache(HOME);
+        assertEquals(ProblemCode.NOT_HELD, refusal(leader.call(release)));
+        assertEquals(0, leader.state().lastSessionEvent("reader"));
+        leader.call(ClientCall.of(new Request.CloseSession("reader", 0), "reader"));
+        ask(OPERATOR, text(ROOT.child("acl").child("a"), "b"));
+        assertInstanceOf(Reply.Granted.class, leader.reply(ask("b", acquire(lock))));
+
+        assertEquals(ProblemCode.NOT_HELD, refusal(leader.call(release)));
+    }
+
+    @Test
     void settingATreeOrARuleWaitsForTheCopiesBelow() {
         for (Request request : List.of(
                 new Request.SetAcl(HOME, "a", "a", "a", null, true),

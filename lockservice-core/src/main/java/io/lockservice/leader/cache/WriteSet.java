@@ -111,6 +111,8 @@ public final class WriteSet {
     private boolean keepsNode(Operation operation, @Nullable String session) {
         if (operation.does(Action.LOCK)) {
             return session != null && state.acquiresNothing((Request.Acquire) operation.request(), session);
+        } else if (operation.does(Action.UNLOCK)) {
+            return session != null && !state.usage().hasOrAwaitsLock(session, operation.node());
         } else if (operation.does(Action.OPEN_HANDLE)) {
             Stat stat = state.stat(operation.node());
             return stat != null && !stat.ephemeral();
