@@ -77,6 +77,21 @@ final class DeletedFileLockTest {
         assertFalse(teams.cell.exists(JOB));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSequencerStaysValidWhileOthersComeAndGo(boolean otherWaits) {
+        Request.Acquire shared = TestCell.acquire(JOB, LockMode.SHARED, 0);
+        inView(A, write(JOB, "to do"));
+        Grant held = ((Reply.Granted) teams.may(A, shared)).grant();
+        inView(A, DELETE);
+
+        teams.may(B, otherWaits ? ACQUIRE : shared.withLockDelayMs(5_000));
+        assertNull(teams.cell.whyInvalid(held.sequencer()));
+
+        teams.expire(B);
+        assertNull(teams.cell.whyInvalid(held.sequencer()));
+    }
+
     @Test
     void aLockDelayStaysAndItsHolderCanReclaimTheLock() {
         inView(A, write(JOB, "to do"));

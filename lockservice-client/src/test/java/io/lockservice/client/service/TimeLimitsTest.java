@@ -13,6 +13,7 @@ import io.lockservice.CellException;
 import io.lockservice.CellTransaction;
 import io.lockservice.Hold;
 import io.lockservice.LockLostException;
+import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.Shards;
 import io.lockservice.UnavailableException;
@@ -96,8 +97,8 @@ class TimeLimitsTest {
         assertNotNull(program.finish(program.begin(() -> assertThrows(type, call)), 1_000));
     }
 
-    private Hold lostInSilence() {
-        Hold hold = program.get(() -> own.lock(NAME));
+    private Hold lostInSilence(LockOption... options) {
+        Hold hold = program.get(() -> own.lock(NAME, options));
         CompletableFuture<Boolean> told = new CompletableFuture<>();
         hold.onLost(() -> told.complete(true));
         program.network(ReplicaMode.SILENT);
@@ -128,6 +129,19 @@ class TimeLimitsTest {
         assertFalse(program.isLocked(NAME));
         assertFalse(hold.isHeld());
         assertThrows(LockLostException.class, hold::close);
+    }
+
+    @Test
+    void aLostLockWhoseSessionSurvivesKeepsOthersOutForItsLockDelay() {
+        Hold hold = lostInSilence(LockOption.lockDelay(Duration.ofSeconds(30)));
+        long lostNanos = program.nanoTime();
+        program.restartCell();
+        program.network(ReplicaMode.UP);
+        program.pass(30_000 - Duration.ofNanos(program.nanoTime() - lostNanos).toMillis());
+        assertFalse(hold.isHeld());
+        assertTrue(program.isLocked(NAME));
+        program.pass(2_000);
+        assertFalse(program.isLocked(NAME));
     }
 
     @Test
@@ -276,6 +290,19 @@ class TimeLimitsTest {
         program.network(ReplicaMode.UP);
         assertEquals(program.get(swap::commit).values().stream().findAny(), program.get(() -> own.read(NAME)));
         program.run(() -> assertThrows(VersionMismatchException.class, swap::commit));
+    }
+
+    @Test
+    void aTransactionRunsOnceAlthoughARepeatIsCancelled() {
+        CellTransaction write = own.transaction().write(NAME, "first");
+        program.network(ReplicaMode.DEAF);
+        assertTimesOut(UnknownOutcomeException.class, write::commit);
+        assertTrue(write.commitAsync().cancel(false));
+        program.network(ReplicaMode.UP);
+        assertEquals("first", program.get(() -> own.read(NAME)).orElseThrow().text());
+        program.get(() -> own.write(NAME, "second"));
+        program.get(write::commit);
+        assertEquals("second", program.get(() -> own.read(NAME)).orElseThrow().text());
     }
 
     @ParameterizedTest
