@@ -243,7 +243,8 @@ public final class Bootstrap {
     /** Why this replica is in no cell yet, as a message for the operator, or null if it is a member. */
     public @Nullable String obstacle() {
         if (listed.isObserver(self) && !host.isMember()) {
-            return "this observer is in no cell yet. It joins once the cell has finished its upgrade and the leader's file lists it, or with:"
+            return "this observer is in no cell yet. A new cell begins once all replicas of its file run."
+                    + " The observer joins once the cell has finished any upgrade and the leader's file lists it, or with:"
                     + " lockctl members add " + self + " --observer --host HOST --bus PORT --http PORT";
         }
         if (host.configuration().isBootstrapped()) {

@@ -101,6 +101,17 @@ class MayStopCommandTest {
         }
     }
 
+    @Test
+    void statusSaysThatANewCellWaitsForItsObserver(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory)) {
+            cell.members(2);
+            cell.observer(2);
+            cell.start(1);
+
+            awaitAdvice(cell, "every replica of its file runs, observers too");
+        }
+    }
+
     /** The cell refuses while it finishes the last change. */
     private static String change(CellProcesses cell, String how) {
         return until("the cell accepts " + how, () -> run(cell, "members " + how), ran -> ran.status() == 0)

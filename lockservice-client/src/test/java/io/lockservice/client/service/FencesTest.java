@@ -153,8 +153,7 @@ class FencesTest {
         assertThrows(IllegalArgumentException.class, () -> counter.fencedBy(locks.get(1)));
         locks.forEach(each -> fixture.now(each.release()));
         HeldLock later = fixture.now(DistributedLock.of(fixture.session(client))
-                .acquireAsync(locks.get(0).name(), LockOptions.exclusive())
-                .future());
+                .acquireAsync(locks.get(0).name(), LockOptions.exclusive()));
         assertDoesNotThrow(() -> counter.fencedBy(later));
 
         Operation write = Operation.put("/v1/files" + FILE).fencedBy("first");

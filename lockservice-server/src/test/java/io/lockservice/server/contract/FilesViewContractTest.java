@@ -1,6 +1,7 @@
 package io.lockservice.server.contract;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +45,16 @@ final class FilesViewContractTest extends ContractTest {
         assertEquals(1, get(lock(name)).list("holders").size());
         assertEquals(204, send("DELETE", node, "").status());
         assertEquals(404, send("GET", lock(name), "").status());
+    }
+
+    @Test
+    void aDirectoryThatLooksEmptyNamesItsLocks() {
+        String name = unique("jobs");
+        send("PUT", file(name + "/7"), "", VIEW);
+        granted(name + "/7", open(), "");
+        String node = file(name).replace("/files/", "/nodes/");
+        send("DELETE", node + "/7", "", VIEW);
+
+        assertTrue(send("DELETE", node, "", VIEW).text().contains("release the locks below it"));
     }
 }

@@ -158,6 +158,12 @@ final class ReplicaViews {
                 .filter(id -> !views.containsKey(id) && !observers.contains(id))
                 .map(id -> "replica " + id)
                 .toList();
+        if (silent.isEmpty()
+                && cellId.isEmpty()
+                && views.values().stream().allMatch(each -> each.value().revision() == 0)) {
+            return "the replicas that answer are empty. A new cell begins once every replica of its file runs, observers too."
+                    + " The log and /health/ready of a voter say for which it waits";
+        }
         return silent.isEmpty()
                 ? "the cell has no leader, although all " + (observers.isEmpty() ? "replicas" : "voters")
                         + " answer. Check the network between them, and read their logs"

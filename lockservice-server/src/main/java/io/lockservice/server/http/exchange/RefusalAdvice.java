@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class RefusalAdvice {
     private static final String PARENTS_FIELD = "set the field parents to true, or make it first";
 
+    private static final String BELOW_IN_VIEW =
+            "; first release the locks below it, and delete its files or use recursive=true";
+
     private RefusalAdvice() {}
 
     /** Returns {@code problem} with advice that the sender of {@code request} can follow. The code and all other fields stay. */
@@ -37,6 +40,10 @@ final class RefusalAdvice {
                 // A handle has its own advice: to open the node again.
                 case NO_SUCH_NODE -> session.handleFor(request) == null ? forMissingNodeOrParent(request) : null;
                 case NODE_EXISTS -> session.isImplicit() ? "; choose another id, or delete that instance first" : null;
+                case NOT_EMPTY ->
+                    !isPlainHttp && request instanceof Request.DeleteNode delete && !delete.recursive()
+                            ? BELOW_IN_VIEW
+                            : null;
                 case SESSION_EXPIRED -> forEndedSession(request, session);
                 default -> problem.equals(Problem.needsStrictAcls()) ? "; run lockctl acl strict first" : null;
             };
