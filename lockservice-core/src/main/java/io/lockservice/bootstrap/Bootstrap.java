@@ -244,7 +244,7 @@ public final class Bootstrap {
     public @Nullable String obstacle() {
         if (listed.isObserver(self) && !host.isMember()) {
             return "this observer is in no cell yet. A new cell begins once all replicas of its file run."
-                    + " The observer joins once the cell has finished any upgrade and the leader's file lists it, or with:"
+                    + " The observer joins once the cell has finished its upgrade and the leader's file lists it, or with:"
                     + " lockctl members add " + self + " --observer --host HOST --bus PORT --http PORT";
         }
         if (host.configuration().isBootstrapped()) {
