@@ -161,7 +161,13 @@ final class RandomFootprintTest {
             if (before != null && !isSame) {
                 removed(before);
             }
-            if (after != null && !isSame) {
+            if (after != null && !isSame && after.lock().firstInstance() != 0 && after.isForLocks()) {
+                assertTrue(call.filesView(), "a lock has outlasted " + call);
+                explain(
+                        "passed on the lock of " + name,
+                        each -> name.equals(each.node()) || name.isAbove(each.node()),
+                        Action.DELETE);
+            } else if (after != null && !isSame) {
                 explain(
                         "created " + name,
                         each -> isNamed(name, each),
@@ -214,7 +220,16 @@ final class RandomFootprintTest {
                         before.content().equals(after.content()) || brings(after),
                         "the content of " + name + " by " + call);
             }
-            if (!before.acl().equals(after.acl())) {
+            boolean hasOtherAcls = !before.acl().equals(after.acl());
+            if (hasOtherAcls
+                    && call.filesView()
+                    && before.isForLocks()
+                    && !footprint.any(each -> each.does(Action.SET_ACL))) {
+                explain(
+                        "inherited the ACLs of " + name,
+                        each -> isOfNode.test(each) || name.isAbove(each.node()),
+                        Action.CREATE);
+            } else if (hasOtherAcls) {
                 explain("set the ACLs of " + name, each -> reaches(name, each), Action.SET_ACL);
             }
             // A waiter gets its lock through the commands of others, and loses its place with its right.
