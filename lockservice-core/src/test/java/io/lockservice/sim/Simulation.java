@@ -334,11 +334,15 @@ public final class Simulation {
         }
     }
 
+    /** Chunks of 100 bytes carry about 30 kB a second, while the clients go on writing. */
+    private long fetchWithinMs() {
+        boolean crawls = plan.conditions().settings().get(Setting.PAXOS_CHUNK_BYTES) <= 100;
+        return (crawls ? 3 : 1) * FETCH_WITHIN_MS;
+    }
+
     /** Checks that every member votes again, including those that lost their disks. */
     private void heal() {
-        // Chunks of 100 bytes carry about 30 kB a second, while the clients go on writing.
-        boolean crawls = plan.conditions().settings().get(Setting.PAXOS_CHUNK_BYTES) <= 100;
-        await((crawls ? 3 : 1) * FETCH_WITHIN_MS, "not every member has its vote", () -> {
+        await(fetchWithinMs(), "not every member has its vote", () -> {
             Configuration cell = invariants.decided().configuration();
             return cell != null && cell.members().stream().allMatch(this::votesWithItsData);
         });
@@ -418,7 +422,7 @@ public final class Simulation {
         fetching |= cluster.status(cluster.awaitLeader()).cell().replicas().stream()
                 .anyMatch(replica -> replica.lagSlots() > 100);
         // The peers may drop the log after a checkpoint while it travels, so that a second one follows.
-        await(fetching ? 2 * FETCH_WITHIN_MS : CONVERGE_WITHIN_MS, "replicas do not converge", () -> {
+        await(fetching ? 2 * fetchWithinMs() : CONVERGE_WITHIN_MS, "replicas do not converge", () -> {
             int one = cluster.members().get(0).id();
             ReplicaStatus first = cluster.status(one);
             long digest = cluster.up(one).digest();

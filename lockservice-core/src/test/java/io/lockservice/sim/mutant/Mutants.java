@@ -576,8 +576,8 @@ final class Mutants {
             new Mutant(
                     "a team deletes the lock of another",
                     "cell/acl/OwnershipChecks",
-                    "(isHeldByOthers(node.lock(), call))",
-                    "(false)"),
+                    "isHeldByOthers(node.lock(), call)",
+                    "false"),
             new Mutant(
                     "a team that has lost its right stays in the queue",
                     "cell/write/AclWrites",
