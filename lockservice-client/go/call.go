@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"lockservice.invalid/lockservice/internal/count"
 )
 
 const (
@@ -115,6 +117,7 @@ func (k *call) isOver(ctx context.Context) bool {
 
 func (k *call) run(ctx context.Context) (*Response, error) {
 	defer close(k.over)
+	count.Calls.Add(1)
 	for (k.asks || len(k.open) > 0) && !k.isOver(ctx) {
 		until := k.deadline
 		if k.asks && since(k.started) >= k.due {
@@ -230,6 +233,7 @@ func (k *call) start(at *replica, isRepeated bool) {
 	request.Header.Set("Lockservice-Timeout-Ms", strconv.FormatInt(serverMs, 10))
 	a := &attempt{replica: at, started: time.Now(), cancel: cancel}
 	k.open[a] = true
+	count.Attempts.Add(1)
 	go func() {
 		a.send(request)
 		cancel()

@@ -24,6 +24,9 @@ const REPEATABLE_MS = 540_000;
 /** These refusals concern only one attempt. Another one without a reply may still have been executed. */
 const OF_ONE_ATTEMPT = /^(410|413|429|507)|not-found|cannot-roll-back|change-in-progress|quorum-at-risk|replica-/;
 
+/** For all clients of this process. The tests of a fleet see here how much load the retries add. */
+const COUNT = { calls: 0, attempts: 0 };
+
 /** An attempt that is late goes on beside the next, so a slow line only costs its own time. */
 class Call {
     #cell;
@@ -83,6 +86,7 @@ class Call {
     }
 
     run() {
+        COUNT.calls++;
         // A connection that is being made keeps the program running, so the checks end with the call.
         return this.#attempt().finally(() => this.#checks.forEach((end) => end()));
     }
@@ -160,6 +164,7 @@ class Call {
         what.headers['lockservice-timeout-ms'] = String(Math.max(1, serverMs));
         const attempt = new Attempt(replica);
         this.#open.add(attempt);
+        COUNT.attempts++;
         const end = (/** @type {Reply | Error} */ outcome) => {
             this.#outcomes.push([attempt, outcome]);
             this.#woken.abort(attempt);
@@ -235,4 +240,4 @@ class Call {
     }
 }
 
-module.exports = { Call };
+module.exports = { COUNT, Call };

@@ -34,6 +34,9 @@ _REPEATABLE_SECONDS = 540
 _STATUSES_OF_ONE_ATTEMPT = {401, 410, 413, 429, 507}
 _CODES_OF_ONE_ATTEMPT = ("not-found", "cannot-roll-back", "change-in-progress", "quorum-at-risk", "replica-")
 
+# For all clients of this process. The tests of a fleet see here how much load the retries add.
+COUNT = {"calls": 0, "attempts": 0}
+
 
 @dataclass(frozen=True)
 class Timing:
@@ -102,6 +105,7 @@ class Call:
         self._where = self._order[0].address
 
     def run(self) -> Response:
+        COUNT["calls"] += 1
         try:
             while self._now() < self._deadline and (self._asks or self._open) and not self._is_over():
                 if self._asks and self._now() >= self._due:
@@ -169,6 +173,7 @@ class Call:
         brief = min(self._hold + self._patience, self._deadline - self._now(), self._look)
         attempt = Attempt(limit, brief if is_alone else 0, 3 * self._again, self._is_over)
         self._open[attempt] = replica
+        COUNT["attempts"] += 1
         # A replica without a leader must say so before the call ends.
         left = min(left, timing.timeout)
         headers = {"Lockservice-Timeout-Ms": str(max(1, min(60_000, int(left * 750)))), **self._headers}
