@@ -190,7 +190,7 @@ public final class ClientOptions {
      * for the upload.
      *
      * <p>If a replica has stopped answering all calls, the client asks another sooner: after 300 ms or twice the recent response time,
-     * whichever is longer.
+     * whichever is longer. If many calls are late, the client asks another replica for only a few of them, and the others wait longer.
      */
     public ClientOptions attemptTimeoutMs(long value) {
         attemptTimeoutMs = requirePositive(value, "attemptTimeoutMs");

@@ -99,16 +99,39 @@ final class SilentReplicasTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50})
+    void holdersOutlastTwoSilentReplicasAfterTheirCallsHaveEmptiedTheBudget(int count) {
+        LockServiceClient client = client();
+        List<Future<Session>> sessions = Stream.generate(() -> client.openSession(SessionOptions.named("holder")))
+                .limit(count)
+                .toList();
+        fixture.time.advanceMs(100);
+        fixture.network.lane(Lane.CALL, ReplicaMode.SILENT);
+        for (int i = 0; i < 100; i++) {
+            client.execute(READ.withinMs(60_000));
+        }
+        silence(0, 1);
+        for (int ms = 0; ms < 20_000; ms += 50) {
+            fixture.time.advanceMs(50);
+            sessions.forEach(each -> assertTrue(ClientFixture.result(each).remainingMs() > TERM_MS));
+        }
+    }
+
     @Test
-    void aLateKeepAliveGoesToAMajorityAtOnce() {
-        fixture.session(client());
-        fixture.time.advanceMs(2_000);
+    void aHolderOutlastsTwoSilentReplicasWithoutItsReserve() {
+        Session session = fixture.session(client());
         fixture.network.all(ReplicaMode.SILENT);
         fixture.network.calls().clear();
-        while (asked().isEmpty()) {
-            fixture.time.advanceMs(1);
+        // Six hedges take the whole budget.
+        while (asked().size() < 6) {
+            fixture.time.advanceMs(10);
         }
-        assertEquals(ALL.subList(1, 4), asked());
+        silence(0, 1);
+        for (int ms = 0; ms < 20_000; ms += 50) {
+            fixture.time.advanceMs(50);
+            assertEquals(Session.State.SAFE, session.state());
+        }
     }
 
     @Test
@@ -154,7 +177,7 @@ final class SilentReplicasTest {
                 Stream.generate(() -> client.execute(READ)).limit(1_000).toList();
         fixture.time.advanceMs(2_100);
         assertTrue(reads.stream().allMatch(Future::succeeded));
-        assertTrue(asked().size() < 1_200, asked().size() + " calls");
+        assertTrue(asked().size() <= 1_003, asked().size() + " calls");
     }
 
     @Test

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only an answer from the cell is final, see {@link Verdict} and {@link OwnCell}. After any other outcome the operation is retried at another
  * replica: at once until every replica was tried, then after growing pauses, until the deadline. Time during which the machine
  * was suspended counts towards the deadline. A late attempt stays open while the next replica is asked, see {@link OpenAttempts}.
+ * Such a hedge draws on the {@link Budget}, and so does a repeat after the cell was too busy.
  *
  * <p>A 401 is final only when every replica was asked, because a new token reaches one before the others. If the client gets new
  * tokens and was accepted before, it goes on until the deadline, each time with its latest token.
@@ -76,6 +77,10 @@ public final class Attempts {
     private boolean mayBeDone;
 
     private boolean isKeySpent;
+    private boolean hasEndedLate;
+
+    /** Null unless a further attempt waits for the budget. */
+    private Budget.@Nullable Claim claim;
 
     /** Why a replica has got no answer from a leader. That tells more than the silence of the replicas that are down. */
     private String unanswered = "unreachable";
@@ -99,7 +104,13 @@ public final class Attempts {
             Map<String, String> headers,
             long deadlineNanos,
             @Nullable Consumer<Response> interim) {
-        this.interim = interim == null ? reply -> {} : reply -> failover.loop().answer(() -> interim.accept(reply));
+        this.interim = interim == null
+                ? reply -> {}
+                : reply -> failover.loop().answer(() -> {
+                    if (!hasEndedLate) {
+                        interim.accept(reply);
+                    }
+                });
         this.open = new OpenAttempts(failover, operation);
         this.failover = failover;
         this.operation = operation;
@@ -114,7 +125,9 @@ public final class Attempts {
         this.deadlineNanos = deadlineNanos;
         promise.future().onComplete(result -> {
             stopTimer();
-            open.ended(interim != null && result.failed());
+            if (interim != null && result.failed() && !hasEndedLate) {
+                open.abandon();
+            }
         });
     }
 
@@ -169,23 +182,14 @@ public final class Attempts {
         }
     }
 
-    void begin() {
-        send();
+    /** Whether an operation without retries has ended because its answer was late. Its attempt is still open. */
+    boolean hasEndedLate() {
+        return hasEndedLate;
     }
 
     /** {@code taker} gets the successful answers that arrive after the operation has ended. */
     void furtherAnswersTo(Consumer<Failover.Answered> taker) {
         furtherAnswers = taker;
-    }
-
-    /** Asks further replicas at once, until a majority has an open attempt. One of those serves if the cell does. */
-    void askMajority() {
-        if (!promise.future().isComplete() && open.mayScout()) {
-            int majority = failover.endpoints().size() / 2 + 1;
-            for (int more = majority - open.busy().size(); more > 0; more--) {
-                send();
-            }
-        }
     }
 
     /** Another replica has answered while this one was silent, so an attempt that waits there goes elsewhere. */
@@ -205,14 +209,15 @@ public final class Attempts {
         return !open.isEmpty() && open.latest().equals(latest);
     }
 
-    private void next(long atLeastMs) {
+    /** Runs {@code retry} after the pause that is due, or ends the operation. */
+    private void next(long atLeastMs, Runnable retry) {
         long nowNanos = failover.loop().elapsedNanos();
         long leftMs = leftMs(nowNanos);
         int beyondFirstRound = tried - failover.endpoints().size() + 1;
         if (beyondFirstRound > 0 && open.isEmpty()) {
             failover.retries().metOutage(lastFailure);
         }
-        Endpoints.Choice soonest = failover.endpoints().choose(nowNanos, open.busy());
+        Endpoints.Choice soonest = failover.endpoints().choose(nowNanos, open.taken());
         long pauseMs = Math.max(soonest == null ? 0 : soonest.waitMs(), pauses.delayMs(Math.max(0, beyondFirstRound)));
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauses.cap(pauseMs)));
         boolean isTooLate = atLeastMs > 0 && isDoneOnce() && !isInDoubt() && leftMs / 2 < SHORTEST_WRITE_MS;
@@ -228,9 +233,9 @@ public final class Attempts {
             after(pauseMs, this::giveUp);
         } else if (pauseMs > 0) {
             // Wait at most half of the time left, so that there is always a last attempt before the deadline.
-            after(Math.min(pauseMs, leftMs / 2), this::send);
+            after(Math.min(pauseMs, leftMs / 2), retry);
         } else {
-            send();
+            retry.run();
         }
     }
 
@@ -259,6 +264,11 @@ public final class Attempts {
     }
 
     private void send() {
+        send(false);
+    }
+
+    /** Sends the next attempt. */
+    void send(boolean isHedge) {
         if (promise.future().isComplete()) {
             return;
         }
@@ -274,7 +284,7 @@ public final class Attempts {
         }
         open.blameOverdue();
         Address unasked = unasked();
-        Address address = unasked != null ? unasked : open.choose(sentNanos);
+        Address address = unasked != null ? unasked : open.choose(sentNanos, isHedge);
         if (address == null) {
             // A member may be found meanwhile.
             after(open.lateMs(), this::send);
@@ -285,7 +295,7 @@ public final class Attempts {
         }
         tried++;
         mayBeDone |= open.makeRoom(address);
-        Attempt attempt = open.add(address, sentNanos);
+        Attempt attempt = open.add(address, sentNanos, isHedge);
         latest = attempt;
         after(open.lateMs() - open.quietMs(), this::look);
         // The transport gives up a moment sooner, because only it knows whether the call was sent.
@@ -319,24 +329,59 @@ public final class Attempts {
     /** Decides whether to wait on for the latest attempt. */
     private void look() {
         long quietMs = open.quietMs();
+        long lateMs = open.lateMs();
         boolean isOnce = operation.timing().once();
-        boolean isKeepAlive = operation.timing().lane() == Lane.KEEP_ALIVE;
-        long limitMs = isOnce ? open.overdueMs() : failover.attemptMs(operation);
+        boolean isPatient = isOnce && operation.timing().lane() != Lane.KEEP_ALIVE;
         boolean seemsSilent = open.seemsSilent();
+        long limitMs = isPatient ? open.overdueMs() : seemsSilent ? lateMs : open.patienceMs();
         if (leftMs(failover.loop().elapsedNanos()) <= 0) {
             timedOut();
-        } else if (quietMs < limitMs && !(seemsSilent && (isOnce ? isKeepAlive : open.mayScout()))) {
-            long lateMs = open.lateMs();
+        } else if (quietMs < limitMs) {
             after(quietMs < lateMs ? lateMs - quietMs : Math.min(lateMs, limitMs - quietMs), this::look);
         } else if (isOnce) {
+            endLate();
+        } else if (!open.canChoose()) {
+            // A member may be found meanwhile.
+            after(lateMs, this::look);
+        } else if (payOrPause(this::look)) {
+            send(true);
+        }
+    }
+
+    /** The caller of a poll then asks again without a wait. That is the hedge, so the poll pays for it. */
+    private void endLate() {
+        if (operation.timing().waitMs() == 0 || payOrPause(this::look)) {
+            hasEndedLate = true;
             failover.blame(open.latest().address, open.latest().sentNanos);
             timedOut();
-        } else {
-            send();
-            if (isKeepAlive && seemsSilent) {
-                askMajority();
-            }
         }
+    }
+
+    /**
+     * Repeats an attempt for which the cell was too busy. That is free while the cell serves other calls of this client. Otherwise a burst
+     * of calls would pause while the cell has room for it, and then run out of time.
+     */
+    private void repeat(Attempt refused) {
+        if (refused.wereOthersServed() || payOrPause(() -> repeat(refused))) {
+            claim = null;
+            send();
+        }
+    }
+
+    /** Returns whether the budget lets a further attempt go now. If not, {@code later} runs when it may. */
+    private boolean payOrPause(Runnable later) {
+        Budget.Claim due = claim == null ? newClaim() : claim;
+        long pauseMs = due.redeem();
+        claim = pauseMs == 0 ? null : due;
+        if (pauseMs > 0) {
+            after(pauseMs, later);
+        }
+        return pauseMs == 0;
+    }
+
+    private Budget.Claim newClaim() {
+        return failover.budget()
+                .claim(operation.timing(), leftMs(failover.loop().elapsedNanos()));
     }
 
     private void timedOut() {
@@ -401,7 +446,7 @@ public final class Attempts {
         boolean isNotAReplica = response.status() == UNAUTHORIZED;
         if (!isNotAReplica && (verdict == Verdict.DONE || verdict == Verdict.REFUSED)) {
             failover.retries().answered(attempt.tookMs());
-            Set<Address> silent = failover.served(address, attempt.tookMs());
+            Set<Address> silent = failover.served(attempt);
             failover.saw(response);
             finalAnswer(attempt, response, verdict);
             failover.leave(silent);
@@ -427,7 +472,13 @@ public final class Attempts {
                             .isPresent()) {
                 unanswered = said.code();
             }
-            goOnAfter(attempt, verdict == Verdict.BUSY && !hasOthersToAsk(response) ? retryAfterMs(response) : 0);
+            if (verdict == Verdict.BUSY && !hasOthersToAsk(response)) {
+                repeatAfter(attempt, retryAfterMs(response));
+            } else if (Problems.isCode(lastFailure, ProblemCode.TIMED_OUT.label())) {
+                repeatAfter(attempt, 0);
+            } else {
+                goOnAfter(attempt, 0);
+            }
         }
     }
 
@@ -473,7 +524,7 @@ public final class Attempts {
             promise.tryFail(refusal);
         } else if (operation.timing().firstSentNanos() != null) {
             // The caller repeats a write to learn its outcome. It would only ask again, without a pause.
-            next(retryAfterMs(response));
+            next(retryAfterMs(response), this::send);
         } else if (mayWait) {
             endWith(() -> refused(response, false));
         } else {
@@ -519,13 +570,23 @@ public final class Attempts {
         goOnAfter(attempt, atLeastMs);
     }
 
-    /** An attempt has ended without a final answer. If there is a later one, that decides about the next step. */
+    private void repeatAfter(Attempt refused, long atLeastMs) {
+        // The pause of an empty budget includes the one that the cell has asked for.
+        claim = claim == null ? newClaim() : claim;
+        goOnAfter(refused, atLeastMs, () -> repeat(refused));
+    }
+
     private void goOnAfter(Attempt attempt, long atLeastMs) {
+        goOnAfter(attempt, atLeastMs, this::send);
+    }
+
+    /** An attempt has ended without a final answer. If there is a later one, that decides about the next step. */
+    private void goOnAfter(Attempt attempt, long atLeastMs, Runnable retry) {
         failover.blame(attempt.address, attempt.sentNanos);
         if (ending != null) {
             endWith(ending);
         } else if (attempt.equals(latest)) {
-            next(atLeastMs);
+            next(atLeastMs, retry);
         }
     }
 

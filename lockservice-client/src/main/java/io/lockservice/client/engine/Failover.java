@@ -51,6 +51,7 @@ public final class Failover {
     private final LongConsumer epochSeen;
     private final Observers observers;
     private final Retries retries;
+    private final Budget budget;
     private final Pace pace = new Pace();
     private final SpentKeys spentKeys = new SpentKeys();
     private final AtomicLong keys = new AtomicLong();
@@ -78,6 +79,7 @@ public final class Failover {
         this.endpoints = new Endpoints(settings.addresses(), settings.maxBackoffMs(), random);
         this.cell = new OwnCell(loop, settings, endpoints);
         this.members = new Members(this, settings, random);
+        this.budget = new Budget(loop, random, settings.operationTimeoutMs());
         this.epochSeen = epochSeen;
         this.observers = observers;
         this.retries = new Retries(
@@ -108,7 +110,7 @@ public final class Failover {
 
     /** The same, and {@code interim} gets the interim replies of all attempts. */
     public Attempts start(Operation operation, @Nullable Consumer<Response> interim) {
-        return start(operation, loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(operation)), interim);
+        return start(operation, deadlineNanos(operation), interim, false);
     }
 
     /** The same for a call of the program. If that is in no session, the cell may forget its outcome with a later one. */
@@ -120,10 +122,20 @@ public final class Failover {
 
     /** Starts an operation with this deadline, by {@link Loop#elapsedNanos}. For calls that have waited already. */
     Attempts start(Operation operation, long deadlineNanos) {
-        return start(operation, deadlineNanos, null);
+        return start(operation, deadlineNanos, null, false);
     }
 
-    private Attempts start(Operation operation, long deadlineNanos, @Nullable Consumer<Response> interim) {
+    /** Starts an operation as the hedge of one that {@link Attempts#hasEndedLate has ended late}. */
+    Attempts startHedge(Operation operation) {
+        return start(operation, deadlineNanos(operation), null, true);
+    }
+
+    private long deadlineNanos(Operation operation) {
+        return loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(operation));
+    }
+
+    private Attempts start(
+            Operation operation, long deadlineNanos, @Nullable Consumer<Response> interim, boolean isHedge) {
         String key = operation.key() == null && operation.isWrite() ? nextKey() : operation.key();
         Attempts attempts = new Attempts(this, operation, key, headers(traced(operation), key), deadlineNanos, interim);
         int waiting = operation.timing().lane() == Lane.WAIT ? 1 : 0;
@@ -137,7 +149,7 @@ public final class Failover {
             attempts.clientClosed();
         } else {
             open.add(attempts);
-            attempts.begin();
+            attempts.send(isHedge);
             members.begin();
         }
         return attempts;
@@ -271,11 +283,15 @@ public final class Failover {
         members.probeAll();
     }
 
-    /** The replica has given a final answer, see {@link Pace#answered}. Returns the replicas that count as silent from now on. */
-    Set<Address> served(Address address, long tookMs) {
-        Map<Address, Long> overtaken = pace.answered(address, tookMs, loop.elapsedNanos());
+    /** An attempt has got a final answer, see {@link Pace#answered}. Returns the replicas that count as silent from now on. */
+    Set<Address> served(OpenAttempts.Attempt attempt) {
+        Map<Address, Long> overtaken = pace.answered(attempt, loop.elapsedNanos());
         overtaken.forEach(this::blame);
-        endpoints.succeeded(address);
+        endpoints.succeeded(attempt.address);
+        budget.answered();
+        if (attempt.isHedge && !overtaken.isEmpty()) {
+            budget.refund();
+        }
         return overtaken.keySet();
     }
 
@@ -293,6 +309,10 @@ public final class Failover {
     /** How long a connection takes at most by default, after which a call is known not to have been sent. */
     long connectMs() {
         return settings.operationTimeoutMs() / 2;
+    }
+
+    Budget budget() {
+        return budget;
     }
 
     Pace pace() {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a session alive (Burrows, section 2.8). There is always one keep-alive that waits at the cell, so that the cell can
  * deliver events at once. The next one acknowledges them. After a failure, a keep-alive that does not wait is retried at all
- * replicas until one answers. If the waiting one is late, that goes to a majority at once. Every answer renews the lease. Confined to the loop.
+ * replicas until one answers. That is also the hedge of a waiting one that is late. Every answer renews the lease.
+ * Confined to the loop.
  *
  * <p>If no keep-alive fails, half of the lease is always left: programs may reserve that much to stop in time. The lease counts
  * from when the answered keep-alive was sent, plus the time for which the cell says that it waited. A cell of an earlier
@@ -105,11 +106,12 @@ public final class KeepAlives {
         return TimeUnit.NANOSECONDS.toMillis(lease.remainingNanos(loop.nanoTime(), loop.sleptNanos()));
     }
 
-    private Attempts send(boolean waits) {
+    private void send(boolean waits) {
         long waitMs = waits ? waitMs() : 0;
         waitedNanos = waits ? loop.elapsedNanos() : waitedNanos;
         ApiCall<SessionApi.KeptAlive> call = keepAlive(waitMs);
-        Attempts started = failover.start(call.operation());
+        boolean isHedge = attempts != null && attempts.hasEndedLate();
+        Attempts started = isHedge ? failover.startHedge(call.operation()) : failover.start(call.operation());
         attempts = started;
         started.furtherAnswersTo(answered -> {
             if (!stopped) {
@@ -127,7 +129,6 @@ public final class KeepAlives {
                 failed(failure, waits);
             }
         });
-        return started;
     }
 
     /**
@@ -214,9 +215,7 @@ public final class KeepAlives {
         long spareMs = leftMs() - leaseMs * LEFT_PERCENT / 100 - failover.pace().slowMs();
         if (!waited) {
             timer = loop.after(pauseMs(), () -> send(false));
-        } else if (failure.getCause() instanceof TimeoutException) {
-            send(false).askMajority();
-        } else if (spareMs > 0 && !holdsUpWriters) {
+        } else if (spareMs > 0 && !holdsUpWriters && !(failure.getCause() instanceof TimeoutException)) {
             timer = loop.after(failover.retries().spreadMs(spareMs), () -> send(false));
         } else {
             send(false);

@@ -29,8 +29,8 @@ final class OpenAttempts {
     /** The speed of a thin line, for the time to send a body. The client cannot see how much of it has arrived. */
     private static final long BYTES_PER_MS = 8;
 
-    /** The most replicas that may be silent in a cell of five. Beyond these, late attempts rather mean a slow cell. */
-    private static final int SILENT_REPLICAS = 2;
+    /** A body gets at most this share of the timeout, because two replicas of five may be silent. */
+    private static final int BODY_SHARE = 3;
 
     private static final int MOST_DOUBLINGS = 10;
 
@@ -44,19 +44,21 @@ final class OpenAttempts {
     private final List<Attempt> open = new ArrayList<>(1);
     private final Set<Address> askedInRound = new HashSet<>();
     private int rounds;
-    private boolean isScout;
 
     /** One call to one replica. */
     final class Attempt {
         final Address address;
         final long sentNanos;
+        final boolean isHedge;
+        private final long servedBefore = pace.servedCalls();
         private final Promise<Void> end = Promise.promise();
         private volatile long dueNanos;
         private boolean isBlamed;
 
-        private Attempt(Address address, long sentNanos) {
+        private Attempt(Address address, long sentNanos, boolean isHedge) {
             this.address = address;
             this.sentNanos = sentNanos;
+            this.isHedge = isHedge;
             this.dueNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs + bodyMs);
         }
 
@@ -64,7 +66,16 @@ final class OpenAttempts {
             return new Push(interim, end.future(), () -> dueNanos = loop.nanoTime());
         }
 
-        /** How long the answer took beyond the wait at the cell. */
+        boolean isKeepAlive() {
+            return isKeepAlive;
+        }
+
+        /** Whether the cell has served another call of this client since this attempt was sent. */
+        boolean wereOthersServed() {
+            return pace.servedCalls() > servedBefore;
+        }
+
+        /** How long the answer took beyond the wait at the cell; negative if it came sooner. */
         long tookMs() {
             return TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - sentNanos) - waitMs;
         }
@@ -86,7 +97,7 @@ final class OpenAttempts {
         this.attemptMs = failover.attemptMs(operation);
         this.waitMs = operation.timing().waitMs();
         long bytes = operation.body() == null ? 0 : operation.body().length();
-        this.bodyMs = Math.min(bytes / BYTES_PER_MS, failover.withinMs(operation) / (SILENT_REPLICAS + 1));
+        this.bodyMs = Math.min(bytes / BYTES_PER_MS, failover.withinMs(operation) / BODY_SHARE);
     }
 
     boolean isEmpty() {
@@ -107,25 +118,35 @@ final class OpenAttempts {
     }
 
     /** The replicas that are not asked again yet, because an attempt there is open and not overdue. */
-    Set<Address> busy() {
-        Set<Address> busy = new HashSet<>();
+    Set<Address> taken() {
+        Set<Address> taken = new HashSet<>();
         for (Attempt each : open) {
             if (each.quietMs() < overdueMs()) {
-                busy.add(each.address);
+                taken.add(each.address);
             }
         }
-        return busy;
+        return taken;
     }
 
-    /** The replica to ask next; null if all are busy. Each is asked once in a round. */
+    /** Whether any replica may be asked now. */
+    boolean canChoose() {
+        return failover.endpoints().otherThan(taken()) != null;
+    }
+
+    /** The replica to ask next; null if all are taken. Each is asked once in a round. */
     @Nullable
-    Address choose(long nowNanos) {
-        Set<Address> busy = busy();
-        Set<Address> passed = new HashSet<>(busy);
+    Address choose(long nowNanos, boolean isHedge) {
+        Set<Address> taken = taken();
+        Set<Address> passed = new HashSet<>(taken);
         passed.addAll(askedInRound);
+        if (isHedge) {
+            Set<Address> avoided = pace.awaited();
+            avoided.addAll(passed);
+            passed = failover.endpoints().otherThan(avoided) == null ? passed : avoided;
+        }
         Endpoints.Choice choice = failover.endpoints().choose(nowNanos, passed);
         if (choice == null) {
-            choice = failover.endpoints().choose(nowNanos, busy);
+            choice = failover.endpoints().choose(nowNanos, taken);
             if (choice == null) {
                 return null;
             }
@@ -133,7 +154,7 @@ final class OpenAttempts {
             rounds++;
         }
         Address searched = failover.cell().choose(choice.address());
-        return busy.contains(searched) ? choice.address() : searched;
+        return taken.contains(searched) ? choice.address() : searched;
     }
 
     /**
@@ -154,8 +175,11 @@ final class OpenAttempts {
         return true;
     }
 
-    Attempt add(Address address, long sentNanos) {
-        Attempt attempt = new Attempt(address, sentNanos);
+    Attempt add(Address address, long sentNanos, boolean isHedge) {
+        if (isHedge) {
+            pace.hedgedAt(address);
+        }
+        Attempt attempt = new Attempt(address, sentNanos, isHedge);
         open.add(attempt);
         askedInRound.add(address);
         return attempt;
@@ -181,10 +205,12 @@ final class OpenAttempts {
     }
 
     long lateMs() {
-        long usualMs = Math.max(LATE_MS, pace.slowMs());
-        return isKeepAlive
-                ? Math.min(usualMs, Math.max(1, attemptMs / 2))
-                : Math.min(usualMs << Math.min(MOST_DOUBLINGS, Math.max(0, open.size() - SILENT_REPLICAS)), attemptMs);
+        return Math.min(Math.max(LATE_MS, pace.slowMs()), patienceMs());
+    }
+
+    /** How long an attempt may be quiet at a replica that serves other calls. */
+    long patienceMs() {
+        return isKeepAlive ? Math.max(1, attemptMs / 2) : attemptMs;
     }
 
     /** Keep-alives overlap on a slow line, so that the lease is renewed more often than once in a round trip. */
@@ -194,20 +220,12 @@ final class OpenAttempts {
 
     /** Whether the latest attempt is late at a replica that serves no other calls either. */
     boolean seemsSilent() {
-        boolean seemsSilent = quietMs() >= lateMs() && pace.suspect(latest().address, lateMs(), loop.elapsedNanos());
+        boolean seemsSilent = quietMs() >= lateMs() && !pace.isBusy(latest().address, lateMs(), loop.elapsedNanos());
         if (seemsSilent) {
+            pace.suspect(latest());
             failover.probeMembers();
         }
         return seemsSilent;
-    }
-
-    /** Whether this operation may ask further replicas before its attempts are overdue. */
-    boolean mayScout() {
-        if (!isScout && pace.hasRoomForScout(isKeepAlive)) {
-            isScout = true;
-            pace.countScouts(isKeepAlive, 1);
-        }
-        return isScout;
     }
 
     /** Counts each overdue attempt as one failure of its replica. */
@@ -220,14 +238,8 @@ final class OpenAttempts {
         }
     }
 
-    /** The operation has ended. Its attempts usually run on, because ending one costs its HTTP connection. */
-    void ended(boolean abandons) {
-        if (isScout) {
-            isScout = false;
-            pace.countScouts(isKeepAlive, -1);
-        }
-        if (abandons) {
-            List.copyOf(open).forEach(Attempt::abandon);
-        }
+    /** Ends all attempts at their replicas. That costs their HTTP connections, so they usually run on after their operation. */
+    void abandon() {
+        List.copyOf(open).forEach(Attempt::abandon);
     }
 }

@@ -1,8 +1,11 @@
 package io.lockservice.client.engine;
 
+import io.lockservice.client.engine.OpenAttempts.Attempt;
 import io.lockservice.client.transport.Address;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,63 +13,68 @@ import java.util.concurrent.TimeUnit;
  * silent replica from a busy cell or a slow line, where further attempts would only add load. Confined to the loop.
  */
 final class Pace {
-    /** The most operations of one kind that ask further replicas early. The others follow when these have found one that answers. */
-    private static final int MOST_SCOUTS = 32;
-
     private final Map<Address, Long> heardNanos = new LinkedHashMap<>();
 
-    /** The replicas that have been silent since an attempt there became late, and when that was. */
+    /** The replicas that have been silent since an attempt there became late, and when that attempt was sent. */
     private final Map<Address, Long> suspects = new LinkedHashMap<>();
 
+    /** The replicas that have got a hedge since the last answer. */
+    private final Set<Address> hedged = new HashSet<>();
+
     private long usualMs;
-    private int callScouts;
-    private int keepAliveScouts;
+    private long servedCalls;
 
     /** Twice the time that answers have lately taken. */
     long slowMs() {
         return 2 * usualMs;
     }
 
+    /** The number of final answers so far. Keep-alives do not count, because even an overloaded cell serves them. */
+    long servedCalls() {
+        return servedCalls;
+    }
+
     /**
-     * A replica has given a final answer.
-     *
-     * @param tookMs without the time for which the cell may wait; negative if the answer came sooner
-     * @return the replicas that it has overtaken, each with the time since which it is suspected
+     * An attempt has got a final answer. Returns the replicas that it has overtaken: those that were asked before it and are still silent.
+     * Each comes with the time at which it was asked.
      */
-    Map<Address, Long> answered(Address address, long tookMs, long nowNanos) {
+    Map<Address, Long> answered(Attempt attempt, long nowNanos) {
+        long tookMs = attempt.tookMs();
         if (tookMs >= 0) {
             usualMs = Math.max(tookMs, (usualMs + tookMs) / 2);
         }
-        heardNanos.put(address, nowNanos);
-        suspects.remove(address);
+        servedCalls += attempt.isKeepAlive() ? 0 : 1;
+        heardNanos.put(attempt.address, nowNanos);
+        suspects.remove(attempt.address);
+        hedged.clear();
         if (suspects.isEmpty()) {
             return Map.of();
         }
         Map<Address, Long> overtaken = new LinkedHashMap<>(suspects);
-        suspects.clear();
+        overtaken.values().removeIf(askedNanos -> attempt.sentNanos - askedNanos <= 0);
+        suspects.keySet().removeAll(overtaken.keySet());
         return overtaken;
     }
 
-    /** An attempt is late. Returns whether its replica has served no other call for {@code lateMs} either, which makes it a suspect. */
-    boolean suspect(Address address, long lateMs, long nowNanos) {
+    /** Whether this address has given a final answer within {@code lateMs}. */
+    boolean isBusy(Address address, long lateMs, long nowNanos) {
         Long heard = heardNanos.get(address);
-        if (heard != null && nowNanos - heard < TimeUnit.MILLISECONDS.toNanos(lateMs)) {
-            return false;
-        }
-        suspects.putIfAbsent(address, nowNanos);
-        return true;
+        return heard != null && nowNanos - heard < TimeUnit.MILLISECONDS.toNanos(lateMs);
     }
 
-    /** Whether one more operation may ask further replicas early. Calls cannot take the places of keep-alives. */
-    boolean hasRoomForScout(boolean isKeepAlive) {
-        return (isKeepAlive ? keepAliveScouts : callScouts) < MOST_SCOUTS;
+    /** This attempt is late at a replica that is not busy. */
+    void suspect(Attempt late) {
+        suspects.putIfAbsent(late.address, late.sentNanos);
     }
 
-    void countScouts(boolean isKeepAlive, int change) {
-        if (isKeepAlive) {
-            keepAliveScouts += change;
-        } else {
-            callScouts += change;
-        }
+    void hedgedAt(Address address) {
+        hedged.add(address);
+    }
+
+    /** The replicas that owe an answer already. A hedge avoids them, so that few hedges cover all replicas. */
+    Set<Address> awaited() {
+        Set<Address> awaited = new HashSet<>(hedged);
+        awaited.addAll(suspects.keySet());
+        return awaited;
     }
 }
