@@ -88,7 +88,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Cell {{ $labels.cell }} has changed its leader {{ $value }} times in an hour'
-          runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
+          runbook_url: docs/running/troubleshooting.md#the-leader-changes-often
 
       - alert: LockserviceDiskFull
         # A small disk never has 1 GB to spare, so a free fifth is enough.

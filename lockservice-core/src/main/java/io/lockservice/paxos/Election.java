@@ -51,6 +51,11 @@ final class Election {
         dueNanos = nowNanos + (afterMs + jitterMs) * 1_000_000;
     }
 
+    /** This replica was paused for {@code nanos}. The leader may have shared the pause, so it gets that much longer. */
+    void heldUp(long nanos) {
+        dueNanos += nanos;
+    }
+
     /** Some replica uses {@code number}, so the next one issued here must be larger. */
     void seen(ProposalNumber number) {
         if (number.isAbove(highest)) {

@@ -72,6 +72,7 @@ final class Leader {
     private final ProposalNumber number;
     private final Proposer proposer;
     private final Rounds rounds;
+    private final Silence unconfirmed;
     private final Followers followers;
     private final TreeMap<Long, OpenSlot> openSlots = new TreeMap<>();
     private final CommandQueue queue;
@@ -110,6 +111,7 @@ final class Leader {
         this.electedAtNanos = nowNanos;
         this.lastCatchUpProgressAtNanos = nowNanos;
         this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);
+        this.unconfirmed = new Silence(parts.sureNanos());
         this.followers = new Followers(membership, self);
         updateFollowers(nowNanos);
     }
@@ -417,7 +419,7 @@ final class Leader {
             return 0;
         }
         long heartbeatInNanos = lastHeartbeatAtNanos + heartbeatMs() * 1_000_000 - nowNanos;
-        long cutOffInNanos = leadershipConfirmedAtNanos() + settings.get(PAXOS_LEASE_MS) * 2_000_000 + 1 - nowNanos;
+        long cutOffInNanos = nanosUntilCutOff(nowNanos);
         long announceInNanos = lastAnnouncedSlot < chosenSlot
                 ? lastAnnouncedAtNanos + settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000 - nowNanos
                 : Long.MAX_VALUE;
@@ -507,7 +509,25 @@ final class Leader {
 
     /** Whether no majority has responded for two lease periods, so that this leader should step down. */
     boolean isCutOff(long nowNanos) {
-        return nowNanos - rounds.confirmedNanos() > settings.get(PAXOS_LEASE_MS) * 2_000_000;
+        return nanosUntilCutOff(nowNanos) <= 0;
+    }
+
+    private long nanosUntilCutOff(long nowNanos) {
+        return settings.get(PAXOS_LEASE_MS) * 2_000_000
+                + 1
+                - silenceOfMajority().countedNanos(nowNanos);
+    }
+
+    /** The time since a majority has confirmed this leader. */
+    Silence silenceOfMajority() {
+        unconfirmed.heard(rounds.confirmedNanos());
+        return unconfirmed;
+    }
+
+    /** This replica was paused for {@code nanos}, so it waits that much longer for the others. Its lease ends as before. */
+    void heldUp(long nanos) {
+        silenceOfMajority().heldUp(nanos);
+        lastCatchUpProgressAtNanos += nanos;
     }
 
     /**

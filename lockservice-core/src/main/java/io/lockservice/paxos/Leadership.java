@@ -32,6 +32,11 @@ public final class Leadership {
     /** Upper bound for the time that a heartbeat reports, to prevent an overflow. */
     private static final long MOST_UNSURE_MS = 365L * 86_400_000;
 
+    /** Each pause counts as this much silence. Otherwise replicas whose every step is late would never replace a dead leader. */
+    private static final long COUNTED_OF_PAUSE_NANOS = 50_000_000;
+
+    private static final String MEMBERS_CHANGED = "the members of the cell have changed";
+
     private final Membership membership;
     private final int self;
     private final Settings settings;
@@ -70,6 +75,16 @@ public final class Leadership {
     void start(long nowNanos) {
         election.seen(acceptor.promised());
         election.awaitLease(acceptor.leaseRemainingNanos(nowNanos), nowNanos);
+    }
+
+    /** This replica was paused for {@code nanos}, and does not take that time for a silence of the others. */
+    void heldUp(long nanos) {
+        long excusedNanos = Math.max(0, nanos - COUNTED_OF_PAUSE_NANOS);
+        election.heldUp(excusedNanos);
+        known.heldUp(excusedNanos);
+        if (leader != null) {
+            leader.heldUp(excusedNanos);
+        }
     }
 
     /** A follower has accepted a value (phase 2b). */
@@ -125,7 +140,7 @@ public final class Leadership {
         if (acceptor.promised().isAbove(before)) {
             election.seen(acceptor.promised());
             giveUp(nowNanos);
-            known.forget();
+            known.forgetSilent(nowNanos);
         }
         if (acceptor.promised().equals(prepare.number())) {
             // The candidate may need several chunks. Another candidate would only interrupt it.
@@ -156,12 +171,14 @@ public final class Leadership {
             if (leader.isStuckCatchingUp(nowNanos)) {
                 // Hand over to a replica that knows the slots that this leader lacks. Waiting for the lease to end is
                 // not enough: this replica could then win the next election too.
-                resign(leader.successor(), nowNanos);
+                resign(leader.successor(), "it could not fetch the log that it lacks", nowNanos);
             } else if (leader.isCutOff(nowNanos)) {
+                known.forget("no majority has answered for "
+                        + leader.silenceOfMajority().describe(nowNanos));
                 giveUp(nowNanos);
             } else if ((isDiskBehind() || (isDiskSlow(nowNanos) && !leader.isWaitingForSuccessorVote()))
                     && leader.successor() != 0) {
-                resign(leader.successor(), nowNanos);
+                resign(leader.successor(), "its disk is too slow", nowNanos);
             } else {
                 leader.tick(nowNanos);
             }
@@ -229,7 +246,7 @@ public final class Leadership {
         Candidate candidate = new Candidate(membership.configuration(), self, settings, host, acceptor, proposer);
         candidacy = candidate;
         candidate.waitForDisk(nowNanos);
-        known.forget();
+        known.forgetSilent(nowNanos);
         acceptor.promise(proposer.number());
         host.whenDurable(() -> {
             if (candidacy == candidate) {
@@ -287,8 +304,9 @@ public final class Leadership {
             giveUp(nowNanos);
         } else if (leader != null && !leader.reconfigured(slot, nowNanos)) {
             if (leader.isProposing() && !membership.isVoter()) {
-                resign(leader.successor(), nowNanos);
+                resign(leader.successor(), MEMBERS_CHANGED, nowNanos);
             } else {
+                known.forget(MEMBERS_CHANGED);
                 giveUp(nowNanos);
             }
         }
@@ -332,12 +350,13 @@ public final class Leadership {
         age.told(heartbeat.chosenSlot(), sureNanos, log.chosenSlot());
     }
 
-    /** Becomes a follower, and waits before it probes again. */
+    /** Becomes a follower, and waits before it probes again. A leader was outbid, unless the caller has noted another reason. */
     private void giveUp(long nowNanos) {
         candidacy = null;
         election.postpone(settings.get(PAXOS_RETRANSMIT_MS), nowNanos);
         if (leader != null) {
-            known.ledUntil(leader.leadershipConfirmedAtNanos());
+            known.forget("another replica has called an election; no majority had answered for "
+                    + leader.silenceOfMajority().describe(nowNanos));
             if (leader.knowsSlotsOfEarlierTerms()) {
                 age.told(log.chosenSlot(), nowNanos - leader.nanosWithoutLease(nowNanos), log.chosenSlot());
             }
@@ -365,12 +384,13 @@ public final class Leadership {
         return leader == null ? List.of() : leader.learnersCaughtUp();
     }
 
-    /** Hands leadership to {@code successor}, or just steps down if it is 0. */
-    public void resign(int successor, long nowNanos) {
+    /** Hands leadership to {@code successor}, or just steps down if it is 0. See {@link #changeReason} for {@code reason}. */
+    public void resign(int successor, String reason, long nowNanos) {
         if (leader == null) {
             return;
         }
         ProposalNumber number = leader.number();
+        known.forget(reason);
         giveUp(nowNanos);
         acceptor.endLease(number);
         election.postpone(settings.get(PAXOS_LEASE_MS), nowNanos);
@@ -384,7 +404,7 @@ public final class Leadership {
             return;
         }
         acceptor.endLease(resigned.number());
-        known.forget();
+        known.forget("replica " + from + " has handed over; its log says why");
         if (resigned.successor() == self && leader == null && candidacy == null) {
             campaign(nowNanos);
         } else {
@@ -446,6 +466,11 @@ public final class Leadership {
     /** The current leader as far as this replica knows, 0 for none. */
     public int leader() {
         return known.id();
+    }
+
+    /** Why this replica last lost a leader or stopped leading, in words that follow "because". Empty if it never has. */
+    public String changeReason() {
+        return known.changeReason();
     }
 
     /** The sequence of the leader's proposal number. It distinguishes two terms of the same leader. */

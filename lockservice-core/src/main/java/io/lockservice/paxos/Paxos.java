@@ -238,6 +238,7 @@ public final class Paxos {
     /** This replica was paused for {@code nanos}, so it could not receive anything. */
     public void heldUp(long nanos) {
         acceptor.recordPause(nanos);
+        leadership.heldUp(nanos);
     }
 
     /** The time until something is due, if no message or command arrives before. */

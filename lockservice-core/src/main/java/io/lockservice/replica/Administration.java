@@ -91,7 +91,7 @@ final class Administration {
         } else {
             answer.accept(requestId, new Reply.Done());
             if (successor != self) {
-                leadership.resign(successor, nowNanos);
+                leadership.resign(successor, "an operator has asked for another leader", nowNanos);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.lockservice.replica;
 
 import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
 import static io.lockservice.settings.Setting.CALLS_WINDOW_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
@@ -44,7 +45,9 @@ final class ClientCalls implements GatewayHost {
     private final OwnState own;
     private final BooleanSupplier hasLeader;
     private final Gateway gateway;
+    private final long leaseNanos;
     private CallObserver observer = CallObserver.NONE;
+    private long droppedWrites;
     private long stalledNanos;
     private long nowNanos;
 
@@ -71,6 +74,7 @@ final class ClientCalls implements GatewayHost {
         this.reads = reads;
         this.own = own;
         this.hasLeader = hasLeader;
+        this.leaseNanos = settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
         this.gateway = new Gateway(
                 self,
                 settings.incarnation(),
@@ -83,6 +87,11 @@ final class ClientCalls implements GatewayHost {
     /** The open calls of this replica's clients. */
     Gateway gateway() {
         return gateway;
+    }
+
+    /** See {@link ReplicaStatus.Hiccups#droppedWrites}. */
+    long droppedWrites() {
+        return droppedWrites;
     }
 
     void observer(CallObserver told) {
@@ -189,8 +198,10 @@ final class ClientCalls implements GatewayHost {
         if (requestId.replicaId() != from || leader() != self) {
             return;
         }
-        if (stalledNanos > 0 && hasEffect(forward.call())) {
-            // The other replica sends it again soon, if a client still waits for it.
+        if (stalledNanos > leaseNanos && hasEffect(forward.call())) {
+            // Its client may have given up long ago. If not, the other replica sends it again soon.
+            // A shorter pause drops nothing, because on a busy machine each copy would meet another one.
+            droppedWrites++;
             return;
         }
         if (forward.sequence() == leaderSequence()) {

@@ -51,7 +51,7 @@ final class PreferredLeader {
             if (nowNanos - sinceNanos >= steadyNanos && !leadership.isReconfiguring()) {
                 handOvers++;
                 handedNanos = nowNanos;
-                leadership.resign(id, nowNanos);
+                leadership.resign(id, "replica " + id + " has a higher priority", nowNanos);
                 return;
             }
         }

@@ -100,6 +100,9 @@ public final class Replica {
     private CallObserver observer = CallObserver.NONE;
     private boolean isStopping;
     private long nowNanos;
+    private boolean hasStepped;
+    private long lateSteps;
+    private long lateStepsNanos;
 
     /** What this step has applied, see {@link #CHUNKS_IN_A_STEP}. */
     private long appliedWork;
@@ -222,18 +225,25 @@ public final class Replica {
         long pauseNanos = nanos - nowNanos;
         // A step is late only by the time since it was due, not since the last step. Otherwise a replica on a busy
         // machine would drop too many requests.
-        boolean isLate = nanos - deadlineChecks.dueNanos() >= STALL_NANOS;
+        long lateNanos = Math.max(0, nanos - deadlineChecks.dueNanos());
+        boolean isLate = lateNanos >= STALL_NANOS;
+        // The time before the first step is the start of the process.
+        if (isLate && hasStepped) {
+            lateSteps++;
+            lateStepsNanos += lateNanos;
+        }
         nowNanos = nanos;
         outbox.at(nanos);
         elapsed.at(nanos);
         links.at(nanos);
         identity.listened(Math.min(pauseNanos, STALL_NANOS));
         calls.at(nanos, isLate ? pauseNanos : 0);
-        if (pauseNanos >= STALL_NANOS) {
+        if (pauseNanos >= STALL_NANOS && hasStepped) {
             term.stalled(pauseNanos);
             paxos.heldUp(pauseNanos);
         }
-        term.stepped(pauseNanos, Math.max(0, nanos - deadlineChecks.dueNanos()), pauseNanos >= STALL_NANOS);
+        hasStepped = true;
+        term.stepped(pauseNanos, lateNanos, pauseNanos >= STALL_NANOS);
         reads.startStep();
         appliedWork = 0;
         paxos.goOn(nanos);
@@ -381,7 +391,7 @@ public final class Replica {
         } else if (input instanceof Input.ClockJumped) {
             leadership.clockJumped(nowNanos);
         } else if (input instanceof Input.Resign) {
-            leadership.resign(preferred.successor(lastSeen), nowNanos);
+            leadership.resign(preferred.successor(lastSeen), "it is stopping", nowNanos);
         } else if (input instanceof Input.LeaseOver over) {
             term.leaseOver(over.session());
         } else if (input instanceof Input.DiskRoomChanged changed) {
@@ -564,7 +574,8 @@ public final class Replica {
                 diskSpace.own(),
                 lastLocks,
                 identity.id(),
-                leadership.stateAgeMs(nowNanos));
+                leadership.stateAgeMs(nowNanos),
+                new ReplicaStatus.Hiccups(lateSteps, lateStepsNanos, calls.droppedWrites(), leadership.changeReason()));
     }
 
     /**

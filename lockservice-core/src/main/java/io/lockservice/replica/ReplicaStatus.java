@@ -23,6 +23,7 @@ import java.util.List;
  * @param locks the worst of the locks, when it last looked at the cell
  * @param cellId the id of its cell, as far as it knows one
  * @param stateAgeMs how long ago its state was last known to be current, or -1 if it was not since its start
+ * @param hiccups what has disturbed it since its start
  */
 public record ReplicaStatus(
         String role,
@@ -39,7 +40,21 @@ public record ReplicaStatus(
         DiskSpace disk,
         Locks locks,
         CellId cellId,
-        long stateAgeMs) {
+        long stateAgeMs,
+        Hiccups hiccups) {
+    /**
+     * What has disturbed a replica since its start.
+     *
+     * @param lateSteps the steps that began 250 ms or more after they were due
+     * @param lateNanos by how much they were late together
+     * @param droppedWrites the forwarded writes that it has dropped as the leader, after a long pause
+     * @param leaderChangeReason see {@link io.lockservice.paxos.Leadership#changeReason}
+     */
+    public record Hiccups(long lateSteps, long lateNanos, long droppedWrites, String leaderChangeReason) {
+        /** Nothing has happened. */
+        public static final Hiccups NONE = new Hiccups(0, 0, 0, "");
+    }
+
     /**
      * The worst of the locks. A hold that this replica has from a checkpoint counts from then, so an age can be too low.
      *
@@ -113,7 +128,8 @@ public record ReplicaStatus(
                 DiskSpace.ENOUGH,
                 Locks.NONE,
                 CellId.NONE,
-                -1);
+                -1,
+                Hiccups.NONE);
     }
 
     /** Whether it is an observer, as far as it knows. */

@@ -96,7 +96,7 @@ class ElectionTest {
         PaxosFixture.Node leader = cell.elect();
         cell.run(1_000);
         long resignedNanos = cell.nowNanos;
-        leader.paxos.leadership().resign(leader.paxos.leadership().successor(), cell.nowNanos);
+        leader.paxos.leadership().resign(leader.paxos.leadership().successor(), "it stops", cell.nowNanos);
         assertFalse(leader.paxos.leadership().hasLease(cell.nowNanos));
         cell.deliver();
         PaxosFixture.Node successor = cell.elect();
@@ -130,7 +130,7 @@ class ElectionTest {
         leader.propose("missed");
         cell.run(100);
         cell.deliverOnly(message -> true);
-        leader.paxos.leadership().resign(behind.id, cell.nowNanos);
+        leader.paxos.leadership().resign(behind.id, "it stops", cell.nowNanos);
         cell.deliver();
         assertTrue(behind.leading);
         assertEquals(List.of("missed"), behind.applied());

@@ -4,7 +4,7 @@ import io.lockservice.replica.ReplicaStatus;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/** Logs each change of leader, as one replica sees it. Not thread-safe. */
+/** Logs each change of leader, as one replica sees it. The line that ends a leadership has the reason. Not thread-safe. */
 final class LeaderLog {
     private static final Logger LOG = System.getLogger(LeaderLog.class.getName());
 
@@ -22,18 +22,21 @@ final class LeaderLog {
         if (leader == before) {
             return;
         }
+        String reason = status.hiccups().leaderChangeReason();
+        String because = before == 0 || reason.isEmpty() ? "" : ", because " + reason;
         if (leader == self) {
-            LOG.log(Level.INFO, "replica {0}: leads the cell", self);
+            LOG.log(Level.INFO, "replica {0}: leads the cell{1}", self, because);
         } else if (leader != 0) {
-            LOG.log(Level.INFO, "replica {0}: follows replica {1}", self, leader);
+            LOG.log(Level.INFO, "replica {0}: follows replica {1}{2}", self, leader, because);
         } else if (before == self) {
-            LOG.log(Level.INFO, "replica {0}: leads no more", self);
+            LOG.log(Level.INFO, "replica {0}: leads no more{1}", self, because);
         } else {
             LOG.log(
                     Level.INFO,
-                    "replica {0}: replica {1} leads no more, and no other leader is known yet",
+                    "replica {0}: replica {1} leads no more{2}. No other leader is known yet",
                     self,
-                    before);
+                    before,
+                    because);
         }
     }
 }

@@ -135,6 +135,25 @@ final class StateMeters {
                 MeterRegistrar.BOOLEAN,
                 "1 if leases may be longer than their sessions asked for, because a leader of version 1 was overloaded",
                 () -> MeterRegistrar.number(replica.get().duties().leasesStretched()));
+        addHiccups(register, () -> replica.get().hiccups());
+    }
+
+    private static void addHiccups(MeterRegistrar register, Supplier<ReplicaStatus.Hiccups> hiccups) {
+        register.counter(
+                "lockservice.late.steps",
+                "steps",
+                "Steps of this replica that began 250 ms or more too late, because its process was paused or busy",
+                () -> hiccups.get().lateSteps());
+        register.counter(
+                "lockservice.late",
+                MeterRegistrar.SECONDS,
+                "The time by which the late steps of this replica were late",
+                () -> MeterRegistrar.seconds(hiccups.get().lateNanos()));
+        register.counter(
+                "lockservice.dropped.writes",
+                "writes",
+                "Forwarded writes that this leader dropped after a pause longer than paxos.leaseMs. Their replicas send them again",
+                () -> hiccups.get().droppedWrites());
     }
 
     static boolean isLeader(ReplicaStatus status) {

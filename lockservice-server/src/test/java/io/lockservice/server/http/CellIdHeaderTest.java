@@ -32,7 +32,8 @@ final class CellIdHeaderTest extends ResourceTest {
                 DiskSpace.ENOUGH,
                 ReplicaStatus.Locks.NONE,
                 new CellId(id),
-                -1));
+                -1,
+                ReplicaStatus.Hiccups.NONE));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.bus.BusStatus;
 import io.lockservice.server.dns.DnsMetrics;
 import io.lockservice.server.storage.checkpoint.CheckpointCounters;
@@ -64,6 +65,15 @@ final class ReplicaMetricsTest {
         assertEquals(0, page.value("lockservice_replica_leader"));
         assertEquals(1, page.value("lockservice_replica_ready"));
         assertEquals(3, page.value("lockservice_cell_voters"));
+    }
+
+    @Test
+    void countsLateStepsAndDroppedWrites() {
+        parts.replica(ScriptedSources.disturbed(2, new ReplicaStatus.Hiccups(3, 1_500_000_000, 7, "")));
+        Exposed page = now();
+        assertEquals(3, page.value("lockservice_late_steps_total"));
+        assertEquals(1.5, page.value("lockservice_late_seconds_total"));
+        assertEquals(7, page.value("lockservice_dropped_writes_total"));
     }
 
     @Test

@@ -62,6 +62,28 @@ public final class ScriptedSources {
                 "leader", 1, true, "", 100, 100, 41, 6, new Reply.CellState(replicas, tolerance, 7, 8, 9));
     }
 
+    /** A replica that knows this leader, and has had these hiccups. */
+    public static ReplicaStatus disturbed(int leader, ReplicaStatus.Hiccups hiccups) {
+        ReplicaStatus calm = following();
+        return new ReplicaStatus(
+                calm.role(),
+                leader,
+                true,
+                "",
+                100,
+                100,
+                41,
+                6,
+                calm.cell(),
+                calm.duties(),
+                calm.heap(),
+                calm.disk(),
+                calm.locks(),
+                calm.cellId(),
+                -1,
+                hiccups);
+    }
+
     static ReplicaStatus following() {
         List<Reply.ReplicaState> replicas =
                 List.of(replica(1, "follower", true), replica(2, "leader", true), replica(3, "follower", false));
