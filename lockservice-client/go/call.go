@@ -16,10 +16,6 @@ import (
 )
 
 const (
-	// On a quick line, an attempt is late after this time.
-	late = 300 * time.Millisecond
-	// A replica that has not answered is asked again after this time, and counts as gone after three times as long.
-	askAgain = time.Second
 	// A body gets the time that it needs on a thin line. Copies would only slow it down.
 	bytesASecond = 8_000
 	// The cell remembers an idempotency key for ten minutes.
@@ -35,14 +31,19 @@ type call struct {
 	allowed  context.Context
 	template *http.Request
 	started  time.Time
-	// hold is how long an attempt may take even on a quick line.
-	hold, patience, again time.Duration
+	pace     pace
 	// These times count from the start.
-	due, deadline time.Duration
-	notBefore     map[*replica]time.Duration
+	due, pausedUntil, deadline time.Duration
 
-	order                    []*replica
-	open                     map[*attempt]bool
+	order  []*replica
+	open   map[*attempt]bool
+	lastAt map[*replica]*attempt
+	// awaited is the latest attempt, until any fails. While there is one, the next attempt is a hedge.
+	awaited *attempt
+	// isFree says that the next attempt needs no budget, and paid how many the budget has paid for.
+	isFree bool
+	paid   float64
+
 	ended                    chan *attempt
 	over                     chan struct{}
 	isWrite, mayBeDone, asks bool
@@ -57,8 +58,8 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	}
 	orDefault(&r.timeout, c.options.Timeout)
 	r.timeout = shorter(r.timeout, repeatable)
-	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true}
-	k.notBefore, k.open = map[*replica]time.Duration{}, map[*attempt]bool{}
+	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true, isFree: true}
+	k.lastAt, k.open = map[*replica]*attempt{}, map[*attempt]bool{}
 	k.ended, k.over = make(chan *attempt), make(chan struct{})
 	if k.allowed = c.serving; r.isRelease {
 		k.allowed = c.sending
@@ -96,14 +97,9 @@ func (k *call) plan(ctx context.Context) {
 	if deadline, ok := ctx.Deadline(); ok {
 		k.timeout = longer(time.Millisecond, shorter(k.timeout, time.Until(deadline)))
 	}
-	usual := 2 * time.Duration(k.cell.roundTrip.Load())
-	k.patience = shorter(longer(late, usual), k.timeout/6)
-	k.again = longer(shorter(askAgain, k.timeout/6), shorter(usual, k.timeout/2))
-	k.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/2)
-	if k.isPoll && k.isKeepAlive {
-		k.deadline = k.Wait + k.patience
-	} else if k.isPoll {
-		k.deadline = k.Wait + k.again
+	k.pace = pace{k.cell, k.timeout, k.isKeepAlive}
+	if k.at != nil {
+		k.deadline = k.pace.moment()
 	}
 }
 
@@ -136,7 +132,9 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 		case a := <-k.ended:
 			timer.Stop()
 			if k.isFinal(a) {
-				k.withdraw(false)
+				if k.withdraw(false); k.sent != nil {
+					*k.sent = a.started
+				}
 				return a.response, a.err
 			}
 		}
@@ -144,7 +142,7 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 	return nil, k.failure(ctx)
 }
 
-// withdraw lets the attempts that were sent end by themselves, because cancelling one destroys its connection.
+// withdraw lets the attempts that were sent end by themselves, because cancelling one destroys an HTTP connection.
 func (k *call) withdraw(all bool) {
 	for a := range k.open {
 		if all || !a.isSent.Load() {
@@ -153,85 +151,32 @@ func (k *call) withdraw(all bool) {
 	}
 }
 
-// lookFurther follows an attempt that has failed or is late, because the replicas may have been replaced.
-func (k *call) lookFurther() {
-	k.cell.members.checkNew()
-	for _, each := range k.cell.members.from(nil) {
-		if !hasAddress(k.order, each.address) {
-			k.order = append([]*replica{each}, k.order...)
-		}
+func (k *call) start(at *replica, isInDoubt bool) *attempt {
+	if k.isPoll && k.Wait > 0 && len(k.lastAt) > 0 {
+		// The wait is over, so a hedge asks for an answer at once.
+		k.Wait = 0
+		k.template, _ = prepare(k.Request)
 	}
-}
-
-func (k *call) ask() {
-	if len(k.open) > 0 || k.failures > 0 {
-		k.lookFurther()
-	}
-	now := since(k.started)
-	for a := range k.open {
-		if progress := a.progress.Load(); progress != nil && since(*progress) < k.again {
-			k.due = now + k.patience
-			return
-		}
-		if since(a.started) >= k.hold+3*k.again {
-			k.cell.own.missed(a.replica.address)
-		} else if since(*a.replica.heard.Load()) < k.again {
-			// It answers other calls, so it is only busy.
-			k.notBefore[a.replica] = now + k.again
-		}
-	}
-	together := 1
-	if k.isKeepAlive && (k.isUrgent || len(k.open) > 0) {
-		// Any majority has a replica that serves, if the cell does.
-		together += len(k.order) / 2
-	}
-	var chosen, others []*replica
-	k.due = now + k.patience
-	for _, each := range k.order {
-		asked := map[*replica]bool{}
-		for a := range k.open {
-			asked[a.replica] = true
-		}
-		// One repeated attempt at a time gets past a dead connection. More would use up sockets in an outage.
-		if k.notBefore[each] <= now && len(chosen) < together && (!asked[each] || len(asked) == len(k.open)) {
-			chosen = append(chosen, each)
-			k.start(each, asked[each])
-			k.notBefore[each] = now + k.hold + k.again
-		} else {
-			others = append(others, each)
-		}
-	}
-	if len(chosen) > 0 {
-		k.order, k.due, k.asks = append(others, chosen...), now+k.hold+k.patience, !k.isPoll
-		if len(k.open) > 1 && !k.isKeepAlive {
-			k.patience = shorter(2*k.patience, k.timeout/6)
-		}
-	}
-}
-
-func (k *call) start(at *replica, isRepeated bool) {
+	hold := k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/2)
 	left := k.deadline - since(k.started)
-	if k.isPoll {
-		left = k.timeout + k.Wait
+	if k.at != nil {
+		left, k.asks = k.timeout, false
 	}
 	limit := left + time.Second
-	if isRepeated {
-		grown := longer(2*k.again, since(k.started))
-		if k.isKeepAlive {
-			grown = 2 * k.again
+	for earlier := range k.open {
+		// The first attempt at an address is the first to be answered. Its copies must not use up sockets in an outage.
+		if earlier.replica == at && k.isKeepAlive {
+			limit = shorter(limit, hold+2*k.pace.moment())
+		} else if earlier.replica == at {
+			limit = shorter(limit, hold+longer(2*k.pace.moment(), since(k.started)))
 		}
-		limit = shorter(limit, k.hold+grown)
-	}
-	if isRepeated && since(*at.heard.Load()) >= k.again {
-		// A firewall may have dropped all connections.
-		at.transport.CloseIdleConnections()
 	}
 	ctx, cancel := context.WithTimeout(k.allowed, limit)
-	request := k.template.Clone(context.WithValue(ctx, attemptContext{}, ctx))
+	request := k.template.Clone(ctx)
 	// A replica without a leader must say so before the call ends.
 	serverMs := longer(time.Millisecond, shorter(shorter(left, k.timeout)*3/4, time.Minute)).Milliseconds()
 	request.Header.Set("Lockservice-Timeout-Ms", strconv.FormatInt(serverMs, 10))
-	a := &attempt{replica: at, started: time.Now(), cancel: cancel}
+	a := &attempt{replica: at, started: time.Now(), wait: k.Wait, hold: hold, cancel: cancel, isInDoubt: isInDoubt}
 	k.open[a] = true
 	count.Attempts.Add(1)
 	go func() {
@@ -242,6 +187,7 @@ func (k *call) start(at *replica, isRepeated bool) {
 		case <-k.over:
 		}
 	}()
+	return a
 }
 
 // isFinal says whether the attempt has the result of the call. After a failure, it plans the next attempt.
@@ -251,30 +197,30 @@ func (k *call) isFinal(a *attempt) bool {
 	pause, isRejected := time.Duration(0), false
 	if a.response != nil {
 		k.last = a.err
-	} else if !errors.Is(a.err, context.DeadlineExceeded) {
+	} else if !a.isTimedOut() {
 		// A timeout tells less than any other failure, and must not look like the end of the caller's context.
 		k.last = fmt.Errorf("%s: %w", a.replica.address, a.err)
 	}
 	switch {
 	case a.response == nil:
-		k.mayBeDone = k.mayBeDone || k.isWrite && a.isSent.Load()
+		if k.mayBeDone = k.mayBeDone || k.isWrite && a.isSent.Load(); a.isTimedOut() && len(k.open) > 0 {
+			// That is no news, so it changes no plan.
+			return false
+		}
 		isRejected = errors.As(a.err, &x509.UnknownAuthorityError{}) || errors.As(a.err, &x509.HostnameError{})
 	case a.response.Status == http.StatusUnauthorized:
 		isRejected = true
 		k.mayBeDone = k.mayBeDone || k.isWrite && a.response.Header.Get("Lockservice-Outcome") != ""
-	case refusal != nil && (refusal.Code == "overloaded" || refusal.Code == "rate-limited"):
+	case a.isRefusedAs("overloaded") || a.isRefusedAs("rate-limited"):
 		seconds, _ := strconv.Atoi(a.response.Header.Get("Retry-After"))
 		pause = time.Duration(seconds) * time.Second
 	case a.response.Status >= 500 && a.response.Status != http.StatusInsufficientStorage:
 		k.mayBeDone = k.mayBeDone || k.isWrite
 	default:
-		k.cell.served(a.replica, k.started)
+		k.overtake(a)
+		k.cell.served(a)
 		if k.isWrite {
-			stamp(&k.cell.lastWrite)
-		}
-		// A wait that a change has ended says nothing about the line.
-		if took := since(a.started) - k.Wait; took >= 0 {
-			k.cell.roundTrip.Store(int64(took))
+			k.cell.lastWrite.stamp()
 		}
 		if refusal == nil || !k.isWrite || !isOfOneAttempt(a.response.Status, refusal.Code) {
 			return true
@@ -283,18 +229,19 @@ func (k *call) isFinal(a *attempt) bool {
 		k.stop()
 		return false
 	}
-	k.retry(a.replica, pause, isRejected)
+	k.retry(a, pause, isRejected)
 	return false
 }
 
 // stop gives the open attempts a moment more, because they may settle the outcome.
 func (k *call) stop() {
-	k.asks, k.deadline = false, shorter(k.deadline, since(k.started)+k.again)
+	k.asks, k.deadline = false, shorter(k.deadline, since(k.started)+k.pace.moment())
 }
 
-func (k *call) retry(failed *replica, pause time.Duration, isRejected bool) {
-	k.cell.failed(failed)
-	delete(k.notBefore, failed)
+func (k *call) retry(failed *attempt, pause time.Duration, isRejected bool) {
+	k.cell.failed(failed.replica)
+	k.awaited, k.asks = nil, k.asks && !(k.isPoll && k.Wait > 0)
+	k.isFree = !failed.isRefusedAs("overloaded") && !failed.isRefusedAs("rate-limited") && !failed.isRefusedAs("timed-out")
 	if k.failures++; k.failures >= len(k.order) {
 		// Credentials that have worked may be renewed in a moment. Others are wrong.
 		if isRejected && !k.cell.wasAccepted.Load() {

@@ -26,13 +26,14 @@ type Request struct {
 
 	// timeout replaces that of the options.
 	timeout time.Duration
-	// A poll has one attempt, and ends when that is late. Its caller then asks without a wait.
+	// A poll gets its waitMs from Wait, and a hedge of it does not wait. If it fails before that, its caller pauses.
 	isPoll      bool
 	isKeepAlive bool
-	// at is the replica that a poll asks in place of the current one.
+	// ack is the last event that a keep-alive confirms. sent gets the start of the attempt that has the answer.
+	ack  int64
+	sent *time.Time
+	// at is the replica for a trial, which has one attempt and ends when that is late.
 	at *replica
-	// isUrgent says that the last keep-alive was late.
-	isUrgent bool
 	// A release goes on when Close has ended all other calls.
 	isRelease bool
 	// limit is that of the wait to which the request belongs, if it has one.
@@ -81,16 +82,18 @@ type cell struct {
 	options Options
 	members *members
 	own     *ownCell
+	budget  budget
+	names   names
 	// Close first ends serving, and with it all calls but the releases. Then it ends sending.
 	serving, sending         context.Context
 	stopServing, stopSending context.CancelFunc
 	// Keep-alives never wait behind calls.
 	calls, keepAlives turns
-	// current is the replica at which a call begins, and roundTrip how long the last answer took.
+	// current is the replica at which a call begins, and roundTrip how long answers have lately taken.
 	current     atomic.Pointer[replica]
 	roundTrip   atomic.Int64
 	wasAccepted atomic.Bool
-	lastWrite   atomic.Pointer[time.Time]
+	lastWrite   instant
 	lastToken   atomic.Pointer[string]
 	lastTLS     atomic.Pointer[tls.Config]
 }
@@ -103,18 +106,31 @@ func newCell(options Options) *cell {
 	c.serving, c.stopServing = context.WithCancel(c.sending)
 	c.members = newMembers(c)
 	c.current.Store(c.members.usable[0])
-	stamp(&c.lastWrite)
+	c.lastWrite.stamp()
 	return c
 }
 
 // served keeps the client with a replica that answers other calls, because a move costs connections.
-func (c *cell) served(by *replica, callBegan time.Time) {
+func (c *cell) served(a *attempt) {
 	if !c.wasAccepted.Swap(true) {
 		go c.members.follow()
 	}
-	if c.current.Load().heard.Load().Before(callBegan) {
-		c.current.Store(by)
+	if c.current.Load().heard.get().Before(a.started) {
+		c.current.Store(a.replica)
 	}
+	c.budget.add(forEachAnswer)
+	// A wait that a change has ended says nothing about the line.
+	if took := since(a.started) - a.wait; took >= 0 {
+		c.roundTrip.Store(int64(longer(took, (time.Duration(c.roundTrip.Load())+took)/2)))
+	}
+}
+
+func (c *cell) token() string {
+	// The file may be missing or empty while somebody replaces it.
+	if token, err := c.options.token(); err == nil {
+		c.lastToken.Store(&token)
+	}
+	return *c.lastToken.Load()
 }
 
 func (c *cell) failed(at *replica) {
@@ -154,11 +170,16 @@ func (c *cell) within(limit time.Time, left time.Duration) time.Duration {
 	if limit.IsZero() {
 		return left
 	}
-	return shorter(left, c.answerTime()-shorter(since(limit), since(*c.lastWrite.Load())))
+	return shorter(left, c.answerTime()-shorter(since(limit), since(c.lastWrite.get())))
 }
 
 // prepare encodes the body, and returns a request for any replica.
 func prepare(r Request) (*http.Request, error) {
+	if r.isKeepAlive {
+		r.Body = map[string]int64{"ack": r.ack, "waitMs": r.Wait.Milliseconds()}
+	} else if r.isPoll {
+		r.Path += fmt.Sprintf("&waitMs=%d", r.Wait.Milliseconds())
+	}
 	header := http.Header{}
 	for name, values := range r.Header {
 		if name = http.CanonicalHeaderKey(name); name != fenceHeader {

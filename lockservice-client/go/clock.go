@@ -2,8 +2,28 @@ package lockservice
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 )
+
+// An instant is a time that goroutines share. While it is unset, it is long ago.
+type instant struct{ at atomic.Pointer[time.Time] }
+
+func (i *instant) stamp() {
+	now := time.Now()
+	i.at.Store(&now)
+}
+
+func (i *instant) unset() {
+	i.at.Store(nil)
+}
+
+func (i *instant) get() time.Time {
+	if at := i.at.Load(); at != nil {
+		return *at
+	}
+	return time.Time{}
+}
 
 // since counts on the monotonic clock. That stops while the machine is suspended, so the wall clock may add to it.
 func since(start time.Time) time.Duration {

@@ -2,7 +2,6 @@ package lockservice
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"net/http"
 	"strconv"
@@ -77,13 +76,16 @@ func (m *members) from(first *replica) []*replica {
 
 // follow keeps the list up to date. Without discovery it only goes back.
 func (m *members) follow() {
+	for _, each := range m.from(nil) {
+		m.cell.names.prepare(m.following, each.dialer.url.Hostname())
+	}
 	if m.cell.options.NoDiscovery {
 		for len(m.cell.options.Cell) > 1 && sleep(m.following, returnPause) {
 			m.goBack()
 		}
 		return
 	}
-	first := Request{Method: "GET", Path: "/v1/cell/replicas"}
+	first, order := Request{Method: "GET", Path: "/v1/cell/replicas"}, newSpreader()
 	for r, pause := first, membersPause; sleep(m.following, pause); {
 		list, err := decode[memberList](m.cell.do(m.following, r))
 		switch r = first; {
@@ -91,8 +93,10 @@ func (m *members) follow() {
 			m.update(list)
 			if list.ObserverCount > 0 {
 				m.goBack()
+			} else {
+				m.spread(order)
 			}
-			r.Path += fmt.Sprintf("?known=%s&waitMs=%d", escape(list.Tag), membersPoll.Milliseconds())
+			r.Path += "?known=" + escape(list.Tag)
 			r.Wait, r.isPoll, pause = membersPoll, true, 100*time.Millisecond
 		case m.cell.isTemporary(err):
 			pause = membersPause + upTo(spread)
@@ -105,12 +109,38 @@ func (m *members) follow() {
 // goBack returns to the first given address that serves, because the others may be far, or meant for other clients.
 func (m *members) goBack() {
 	for _, each := range m.preferredTo(m.cell.current.Load()) {
-		r := Request{Method: "GET", Path: "/v1/cell/replicas", isPoll: true, at: each}
-		if _, err := m.cell.do(m.following, r); err == nil {
-			m.cell.current.Store(each)
+		if m.moveTo(each) {
 			return
 		}
 	}
+}
+
+// spread moves to the first near voter in this client's own order. A move costs a handshake, so it spares a slow cell.
+func (m *members) spread(order *spreader) {
+	current := m.cell.current.Load()
+	for _, each := range order.preferredTo(current, m.from(nil)) {
+		// A client that was given a proxy does not trade it for a replica, or the other way round.
+		isWorthIt := m.lists(each) == m.lists(current) && time.Duration(m.cell.roundTrip.Load()) < late
+		if isWorthIt && order.isNear(m.following, each, current) && m.moveTo(each) {
+			return
+		}
+	}
+}
+
+// moveTo lets new calls begin at this replica, if it serves.
+func (m *members) moveTo(at *replica) bool {
+	_, err := m.cell.do(m.following, Request{Method: "GET", Path: "/v1/cell/replicas", at: at})
+	if err == nil {
+		m.cell.current.Store(at)
+	}
+	return err == nil
+}
+
+// lists says whether the cell names this address, which is then that of one replica.
+func (m *members) lists(at *replica) bool {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	return m.listed[at.address]
 }
 
 // preferredTo returns the given addresses before the current one. One voter is as good as another.
@@ -134,7 +164,9 @@ func (m *members) update(list memberList) {
 	scheme, _, _ := strings.Cut(given[0], "://")
 	m.listed = map[string]bool{}
 	for _, each := range list.Replicas {
-		m.listed[scheme+"://"+net.JoinHostPort(strings.Trim(each.Host, "[]"), strconv.Itoa(each.HTTP))] = true
+		host := strings.Trim(each.Host, "[]")
+		m.cell.names.prepare(m.following, host)
+		m.listed[scheme+"://"+net.JoinHostPort(host, strconv.Itoa(each.HTTP))] = true
 	}
 	var kept []*replica
 	for i, each := range m.usable {
@@ -183,6 +215,10 @@ func (m *members) cellAt(address string) string {
 		return ""
 	}
 	transport := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: checkLimit}
+	transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
+		conn, _, err := newDialer(m.cell, address).connect(ctx)
+		return conn, err
+	}
 	// This also ends a dial that has outlasted its request.
 	defer transport.CloseIdleConnections()
 	if last := m.cell.lastTLS.Load(); last != nil {

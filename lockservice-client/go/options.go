@@ -35,6 +35,8 @@ type Options struct {
 	Timeout time.Duration
 	// NoDiscovery keeps the client to the addresses in Cell, such as that of a proxy. It uses the first that serves.
 	NoDiscovery bool
+	// NoChannel sends all requests by plain HTTP instead of over one WebSocket. Each waiting one then takes a connection.
+	NoChannel bool
 	// Logf gets the failures that no call returns, and each gain and end of a leadership. The default is [log.Printf].
 	Logf func(format string, arguments ...any)
 }

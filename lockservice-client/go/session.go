@@ -15,7 +15,7 @@ const (
 	drift = 0.16
 	// Shorter than the timeouts of common proxies.
 	longestWait = 20 * time.Second
-	// Each keep-alive that waits at the cell takes a connection. Further sessions wait here, unless they are in a queue.
+	// Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue.
 	mostWaiting = 64
 	// A timer does not count the time of a suspension, so a session looks at the clocks this often.
 	lookEvery = 250 * time.Millisecond
@@ -227,17 +227,18 @@ func (s *Session) Do(ctx context.Context, r Request) (*Response, error) {
 func (s *Session) keepAlive() {
 	options := s.client.cell.options
 	var ack int64
-	for failures, isUrgent := 0, false; s.kept.Err() == nil; {
+	for failures := 0; s.kept.Err() == nil; {
 		r := Request{Method: "POST", Path: "/v1/sessions/" + s.ID + "/keepalive", timeout: options.Lease}
 		var counted int32
-		if r.isKeepAlive, r.isUrgent = true, isUrgent; failures == 0 {
+		if r.isKeepAlive, r.ack = true, ack; failures == 0 {
 			r.Wait, counted = s.waitOfKeepAlive()
 		}
-		r.isPoll, r.Body = r.Wait > 0, map[string]int64{"ack": ack, "waitMs": r.Wait.Milliseconds()}
+		r.isPoll = r.Wait > 0
 		if !r.isPoll && !s.client.cell.keepAlives.take(s.kept, options.Lease) {
 			continue
 		}
 		sent := time.Now()
+		r.sent = &sent
 		kept, err := decode[keptAlive](s.client.cell.do(s.kept, r))
 		if s.client.waiting.Add(-counted); !r.isPoll {
 			s.client.cell.keepAlives.giveBack()
@@ -249,7 +250,7 @@ func (s *Session) keepAlive() {
 			if failures++; !r.isPoll && s.kept.Err() == nil && failures <= 2 {
 				options.Logf("lockservice: session %s is not renewed yet: %v", s.ID, err)
 			}
-			if isUrgent = since(sent) >= r.Wait || s.spare() <= 0; !isUrgent && !s.isQueued.Load() {
+			if since(sent) < r.Wait && s.spare() > 0 && !s.isQueued.Load() {
 				s.putOff(upTo(shorter(spread, s.spare())))
 			}
 			if !r.isPoll {
@@ -257,7 +258,7 @@ func (s *Session) keepAlive() {
 			}
 			continue
 		}
-		failures, isUrgent = 0, false
+		failures = 0
 		for _, event := range kept.Events {
 			switch ack = event.Seq; event.Type {
 			case "lock-lost", "events-dropped":

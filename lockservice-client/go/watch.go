@@ -87,6 +87,6 @@ func (w *watch[T]) next(ctx context.Context) (isRead bool, err error) {
 			return false, err
 		}
 	}
-	w.query, w.data = fmt.Sprintf("&since=%d&waitMs=%d", page.Revision, poll.Milliseconds()), data
+	w.query, w.data = fmt.Sprintf("&since=%d", page.Revision), data
 	return isRead, nil
 }

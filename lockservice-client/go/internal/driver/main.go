@@ -31,6 +31,7 @@ func main() {
 	var err error
 	client, err = lockservice.New(lockservice.Options{
 		Lease: ms(os.Args[1]), Timeout: ms(os.Args[2]), NoDiscovery: os.Getenv("DRIVER_DISCOVERS") != "1",
+		NoChannel: os.Getenv("DRIVER_HTTP") == "1",
 	})
 	if err != nil {
 		log.Fatal(err)

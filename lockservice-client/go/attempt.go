@@ -1,0 +1,111 @@
+package lockservice
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// An attempt is one request to one replica. The fields from response on are set when it has ended.
+type attempt struct {
+	replica *replica
+	started time.Time
+	// wait is how long the cell may keep it, and hold how long it may take even on a quick line.
+	wait, hold time.Duration
+	cancel     context.CancelFunc
+	isSent     atomic.Bool
+	// isInDoubt says that it would rather wait for a new connection than use the present one.
+	isInDoubt bool
+	// channel is the one that carries it, if any.
+	channel  atomic.Pointer[channel]
+	lastPart instant
+
+	// A refusal has both a response and an error.
+	response *Response
+	err      error
+}
+
+func (a *attempt) lateBy() time.Duration {
+	return since(a.started) - a.hold
+}
+
+// progress is when the last part of its reply has come, or of a long reply before it on the channel.
+func (a *attempt) progress() time.Time {
+	if carrier := a.channel.Load(); carrier != nil {
+		return carrier.socket.lastPart.get()
+	}
+	return a.lastPart.get()
+}
+
+// Write notes that a part of the reply has come.
+func (a *attempt) Write(part []byte) (int, error) {
+	a.lastPart.stamp()
+	return len(part), nil
+}
+
+func (a *attempt) isTimedOut() bool {
+	return errors.Is(a.err, context.DeadlineExceeded)
+}
+
+func (a *attempt) isRefusedAs(code string) bool {
+	return errors.Is(a.err, &Error{Code: code})
+}
+
+func (a *attempt) lacksLeader() bool {
+	return a.isRefusedAs("no-leader") || a.isRefusedAs("too-stale")
+}
+
+// send makes the attempt, with a request that it may change. The answer of another cell is like none.
+func (a *attempt) send(request *http.Request) {
+	r := a.replica
+	r.cell.own.name(request.Header)
+	response, err := r.exchange(a, request)
+	if a.err = err; err == nil {
+		a.err = judge(response)
+	}
+	refusal, _ := a.err.(*Error)
+	if a.err != nil && refusal == nil {
+		return
+	}
+	switch refusesID := a.isRefusedAs("wrong-cell-id"); {
+	case r.cell.own.accepts(r.address, response, refusesID):
+		a.response = response
+	case refusesID:
+		a.isSent.Store(false)
+		a.err = fmt.Errorf("%s (%s)", refusal.Detail, refusal.Code)
+	default:
+		// An attempt from before the client knew an id has run there.
+		a.err = fmt.Errorf("the other cell %s has answered", response.Header.Get(cellIDHeader))
+	}
+	if a.response == nil || response.Status == http.StatusUnauthorized {
+		// A new connection may lead to the own cell, and it has the renewed certificate.
+		r.transport.CloseIdleConnections()
+		a.channel.Load().retire()
+	} else if response.Status < 500 {
+		r.served(a)
+	}
+}
+
+// judge returns a refusal as an *Error. A proxy may answer by itself, replace the body of an error, or pass on half of
+// a reply.
+func judge(r *Response) error {
+	isJSON := len(r.Body) > 0 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/json")
+	if r.Header.Get("Lockservice-Replica") != "" {
+		if r.Status < 400 && (!isJSON || json.Valid(r.Body)) {
+			return nil
+		}
+		if refusal := (&Error{Problem: r.Body}); r.Status >= 400 && r.JSON(refusal) == nil && refusal.Code != "" {
+			return refusal
+		}
+	}
+	advice := "check http or https"
+	if r.Status >= 500 {
+		advice = "check that the proxy reaches the cell"
+	}
+	return fmt.Errorf("status %d came from something else than a replica; %s", r.Status, advice)
+}

@@ -1,0 +1,236 @@
+package lockservice
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+)
+
+// A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line.
+const largestBody = 16 << 10
+
+var (
+	// errNeedsHTTP says that the request has not run, and that plain HTTP must carry it.
+	errNeedsHTTP = errors.New("no channel can carry the request")
+	errRetired   = errors.New("the channel takes no more requests")
+
+	keepAlivePath = regexp.MustCompile(`^/v1/sessions/[^/?]+/keepalive$`)
+	// Any other header may mean something else on a channel.
+	channelHeader = regexp.MustCompile(`^(Lockservice-[\w-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type)$`)
+)
+
+func suitsChannel(request *http.Request) bool {
+	isUnusual := func(letter rune) bool { return letter < ' ' || letter > '~' }
+	for name, values := range request.Header {
+		if len(values) != 1 || values[0] == "" ||
+			!channelHeader.MatchString(name) || strings.IndexFunc(values[0], isUnusual) >= 0 {
+			return false
+		}
+	}
+	return request.ContentLength <= largestBody && request.Method != "HEAD" &&
+		strings.HasPrefix(request.URL.Path, "/v1/") && !strings.Contains(request.URL.RawQuery, "push=")
+}
+
+type channelLimits struct{ WindowBytes, MaxRequests int }
+
+// A message has the fields of both directions.
+type message struct {
+	ID      int64             `json:"id,omitempty"`
+	Method  string            `json:"method,omitempty"`
+	Path    string            `json:"path,omitempty"`
+	Status  int               `json:"status,omitempty"`
+	Headers map[string]string `json:"headers,omitempty"`
+	Body    json.RawMessage   `json:"body,omitempty"`
+	Base64  []byte            `json:"base64,omitempty"`
+	More    bool              `json:"more,omitempty"`
+	Cancel  int64             `json:"cancel,omitempty"`
+	Credit  int               `json:"credit,omitempty"`
+	Hello   *channelLimits    `json:"hello,omitempty"`
+}
+
+func (m message) text() []byte {
+	text, _ := json.Marshal(m)
+	return text
+}
+
+// isCounted says whether flow control covers a request and its reply. Keep-alives have the odd ids, so this is known
+// also for the reply to a cancelled request.
+func isCounted(id int64) bool {
+	return id > 0 && id%2 == 0
+}
+
+type pendingReply struct {
+	Response
+	done chan error
+}
+
+// A channel carries many requests on one connection. docs/reference/channel.md has the protocol.
+type channel struct {
+	socket *webSocket
+	limits channelLimits
+	token  string
+	// timeout is how long it may be silent before it counts as dead.
+	timeout time.Duration
+	heard   instant
+	close   context.CancelFunc
+
+	mutex   sync.Mutex
+	idle    *time.Timer
+	lastID  int64
+	pending map[int64]*pendingReply
+	// requests are the counted ones in flight. The bytes are those for which no credit was returned yet.
+	requests, sentBytes, readBytes int
+	isRetired                      bool
+}
+
+func (c *channel) start() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.pending, c.idle = map[int64]*pendingReply{}, time.AfterFunc(idleTime, c.retire)
+	go c.read()
+}
+
+// retire closes the channel, if there is one, once its requests have ended.
+func (c *channel) retire() {
+	if c != nil {
+		c.mutex.Lock()
+		defer c.mutex.Unlock()
+		c.isRetired = true
+		c.restIfIdle()
+	}
+}
+
+func (c *channel) takesRequests() bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return !c.isRetired
+}
+
+func (c *channel) restIfIdle() {
+	if len(c.pending) == 0 && c.isRetired {
+		c.idle.Stop()
+		c.close()
+	} else if len(c.pending) == 0 {
+		c.idle.Reset(idleTime)
+	}
+}
+
+func (c *channel) exchange(a *attempt, request *http.Request) (*Response, error) {
+	reply := &pendingReply{Response: Response{Header: http.Header{}, Body: []byte{}}, done: make(chan error, 1)}
+	id, err := c.send(request, reply)
+	if err != nil {
+		return nil, err
+	}
+	a.isSent.Store(true)
+	a.channel.Store(c)
+	select {
+	case err := <-reply.done:
+		if err == nil && reply.Status == http.StatusNotAcceptable {
+			// It is a backup or a stream.
+			return nil, errNeedsHTTP
+		}
+		return &reply.Response, err
+	case <-request.Context().Done():
+		c.mutex.Lock()
+		defer c.mutex.Unlock()
+		c.isRetired = c.isRetired || a.lateBy() >= c.timeout && c.heard.get().Before(a.started)
+		if c.pending[id] != nil {
+			c.socket.send(textFrame, message{Cancel: id}.text())
+			c.end(id, nil)
+		}
+		return nil, request.Context().Err()
+	}
+}
+
+func (c *channel) send(request *http.Request, reply *pendingReply) (id int64, err error) {
+	m := message{Method: request.Method, Path: request.URL.RequestURI(), Headers: map[string]string{}}
+	for name, values := range request.Header {
+		m.Headers[name] = values[0]
+	}
+	body, _ := request.GetBody()
+	m.Base64, _ = io.ReadAll(body)
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.lastID += 2
+	if m.ID = c.lastID; m.Method == "POST" && keepAlivePath.MatchString(m.Path) {
+		m.ID++
+	}
+	text := m.text()
+	isFull := c.requests >= c.limits.MaxRequests || c.sentBytes+len(text) > c.limits.WindowBytes
+	switch {
+	case c.isRetired:
+		return 0, errRetired
+	case len(text) > largestMessage || isCounted(m.ID) && isFull:
+		return 0, errNeedsHTTP
+	case isCounted(m.ID):
+		c.requests, c.sentBytes = c.requests+1, c.sentBytes+len(text)
+	}
+	c.idle.Stop()
+	c.pending[m.ID] = reply
+	c.socket.send(textFrame, text)
+	return m.ID, nil
+}
+
+func (c *channel) end(id int64, err error) {
+	c.pending[id].done <- err
+	if delete(c.pending, id); isCounted(id) {
+		c.requests--
+	}
+	c.restIfIdle()
+}
+
+func (c *channel) read() {
+	text, err := c.socket.read()
+	for ; err == nil; text, err = c.socket.read() {
+		var m message
+		if err = json.Unmarshal(text, &m); err != nil {
+			break
+		}
+		c.take(m, len(text))
+	}
+	c.retire()
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	for id := range c.pending {
+		c.end(id, fmt.Errorf("the channel has ended: %w", err))
+	}
+}
+
+func (c *channel) take(m message, bytes int) {
+	if c.heard.stamp(); m.More {
+		c.socket.lastPart.stamp()
+	} else {
+		c.socket.lastPart.unset()
+	}
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.sentBytes -= m.Credit; isCounted(m.ID) {
+		c.readBytes += bytes
+	}
+	if c.readBytes >= c.limits.WindowBytes/8 {
+		c.socket.send(textFrame, message{Credit: c.readBytes}.text())
+		c.readBytes = 0
+	}
+	reply := c.pending[m.ID]
+	if reply == nil {
+		return
+	}
+	if orDefault(&reply.Status, m.Status); m.Body != nil && m.Status >= 400 {
+		reply.Header.Set("Content-Type", "application/problem+json")
+	} else if m.Body != nil {
+		reply.Header.Set("Content-Type", "application/json")
+	}
+	for name, value := range m.Headers {
+		reply.Header.Set(name, value)
+	}
+	if reply.Body = append(append(reply.Body, m.Body...), m.Base64...); !m.More {
+		c.end(m.ID, nil)
+	}
+}

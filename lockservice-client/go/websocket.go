@@ -1,0 +1,159 @@
+package lockservice
+
+import (
+	"bufio"
+	"crypto/rand"
+	"crypto/sha1"
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"sync"
+)
+
+// These constants are from RFC 6455.
+const (
+	acceptSuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+	textFrame    = 1
+	closeFrame   = 8
+	pingFrame    = 9
+	pongFrame    = 10
+	finalBit     = 0x80
+	maskBit      = 0x80
+	longLength   = 126
+)
+
+const largestMessage = 32 << 10
+
+// A webSocket carries the text messages of a channel. One goroutine may read, and any may send.
+type webSocket struct {
+	conn   net.Conn
+	reader *bufio.Reader
+	// lastPart is when a part of a long reply has come. It is unset between two replies.
+	lastPart instant
+
+	mutex     sync.Mutex
+	unsent    []byte
+	isWriting bool
+}
+
+// upgrade returns only the status if the other side does not agree, and 0 if it sends none.
+func upgrade(conn net.Conn, at url.URL, token string) (_ *webSocket, status int) {
+	key := base64.StdEncoding.EncodeToString(randomBytes(16))
+	at.Path = "/v1/channel"
+	request := &http.Request{URL: &at, Header: http.Header{
+		"Connection": {"Upgrade"}, "Upgrade": {"websocket"}, "Sec-WebSocket-Version": {"13"},
+		"Sec-WebSocket-Protocol": {"lockservice.v1"}, "Sec-WebSocket-Key": {key},
+	}}
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	if request.Write(conn) != nil {
+		return nil, 0
+	}
+	reader := bufio.NewReader(conn)
+	reply, err := http.ReadResponse(reader, request)
+	if err != nil {
+		return nil, 0
+	}
+	proof := sha1.Sum([]byte(key + acceptSuffix))
+	if reply.StatusCode != http.StatusSwitchingProtocols ||
+		reply.Header.Get("Sec-WebSocket-Accept") != base64.StdEncoding.EncodeToString(proof[:]) {
+		return nil, reply.StatusCode
+	}
+	return &webSocket{conn: conn, reader: reader}, reply.StatusCode
+}
+
+// randomBytes is for values that protect no secret, so it ignores a failure.
+func randomBytes(count int) []byte {
+	bytes := make([]byte, count)
+	rand.Read(bytes)
+	return bytes
+}
+
+// send never waits, because a frozen replica reads nothing.
+func (w *webSocket) send(kind byte, payload []byte) {
+	mask := randomBytes(4)
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if len(payload) < longLength {
+		w.unsent = append(w.unsent, finalBit|kind, maskBit|byte(len(payload)))
+	} else {
+		w.unsent = binary.BigEndian.AppendUint16(append(w.unsent, finalBit|kind, maskBit|longLength), uint16(len(payload)))
+	}
+	w.unsent = append(w.unsent, mask...)
+	for i, each := range payload {
+		w.unsent = append(w.unsent, each^mask[i%4])
+	}
+	if !w.isWriting {
+		w.isWriting = true
+		go w.write()
+	}
+}
+
+// write leaves a failure to the reader, which first takes the replies that have come.
+func (w *webSocket) write() {
+	for {
+		w.mutex.Lock()
+		bytes := w.unsent
+		w.unsent, w.isWriting = nil, len(bytes) > 0
+		w.mutex.Unlock()
+		if len(bytes) == 0 {
+			return
+		}
+		w.conn.Write(bytes)
+	}
+}
+
+// read returns the next message, and answers pings meanwhile.
+func (w *webSocket) read() (message []byte, err error) {
+	for {
+		first, payload, err := w.readFrame()
+		if err != nil {
+			return nil, err
+		}
+		switch first &^ finalBit {
+		case pingFrame:
+			w.send(pongFrame, payload)
+		case pongFrame:
+		case closeFrame:
+			if len(payload) <= 2 {
+				return nil, io.EOF
+			}
+			return nil, fmt.Errorf("%q", payload[2:])
+		default:
+			if message = append(message, payload...); len(message) > largestMessage {
+				return nil, errNoChannel
+			} else if first&finalBit != 0 {
+				return message, nil
+			}
+		}
+	}
+}
+
+var errNoChannel = errors.New("the other side does not follow the protocol; check the proxy, or set NoChannel")
+
+func (w *webSocket) readFrame() (first byte, payload []byte, err error) {
+	var head [4]byte
+	_, err = io.ReadFull(w.reader, head[:2])
+	length := int(head[1])
+	if length > longLength {
+		return 0, nil, errNoChannel
+	} else if length == longLength {
+		_, err = io.ReadFull(w.reader, head[2:])
+		length = int(binary.BigEndian.Uint16(head[2:]))
+	}
+	payload = make([]byte, length)
+	for rest := payload; err == nil && len(rest) > 0; {
+		var count int
+		count, err = w.reader.Read(rest)
+		if rest = rest[count:]; len(rest) > 0 {
+			w.lastPart.stamp()
+		}
+	}
+	return head[0], payload, err
+}
