@@ -13,16 +13,16 @@ from dataclasses import dataclass, replace
 from queue import Empty, SimpleQueue
 from typing import Any
 
+from ._attempt import Attempt, NotSent, Outcome, Reply
 from ._clock import LOOK_SECONDS, Stopwatch, backoff
-from ._connections import Attempt, Connections, NotSent
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
+from ._hedging import Hedging
+from ._pace import Pace
+from ._replica import Replica
 from ._replicas import Replicas, Response, log
 
-# On a quick line, an attempt is late after this time.
-_LATE_SECONDS = 0.3
-
-# A replica that has not answered is asked again after this time, and counts as gone after three times as long.
-_AGAIN_SECONDS = 1
+# A call that holds an attempt back looks this often whether that may go.
+_LOOK_AGAIN_SECONDS = 0.05
 
 # A body gets the time that it needs on a thin line. Copies would only slow it down.
 _BYTES_A_SECOND = 8_000
@@ -44,19 +44,21 @@ class Timing:
 
     timeout: float
     wait: float = 0
-    # A poll has one attempt, and ends when that is late. Its caller then asks without a wait.
+    # The call adds a poll's waitMs, and a hedge of it does not wait. If it fails before that, its caller pauses.
     is_poll: bool = False
     is_keep_alive: bool = False
-    # The last keep-alive was late.
-    is_urgent: bool = False
+    # The last event that a keep-alive confirms.
+    ack: int = 0
+    # Gets the time since the start of the attempt that has the answer.
+    on_answer: Callable[[Stopwatch], None] | None = None
     # A release goes on when a close has ended all other calls.
     is_release: bool = False
-    # The replica that a poll asks in place of the current one.
-    at: Connections | None = None
+    # The replica for a trial, which has one attempt and ends when that is late.
+    at: Replica | None = None
 
 
 class Call:
-    """An attempt that is late goes on in a thread beside the next, so a slow line only costs its own time."""
+    """An attempt that is late goes on beside the next, so a slow line only costs its own time."""
 
     def __init__(
         self,
@@ -84,20 +86,15 @@ class Call:
         self._may_be_done = self._is_write and "Idempotency-Key" in self._headers
         if self._is_write:
             self._headers.setdefault("Idempotency-Key", os.urandom(16).hex())
-        usual = 2 * replicas.round_trip
-        self._patience = min(max(_LATE_SECONDS, usual), timing.timeout / 6)
-        self._again = max(min(_AGAIN_SECONDS, timing.timeout / 6), min(usual, timing.timeout / 2))
-        self._hold = timing.wait + min(len(body or b"") / _BYTES_A_SECOND, timing.timeout / 2)
+        self._pace = Pace(lambda: replicas.round_trip, timing.timeout, timing.is_keep_alive)
+        self._wait = timing.wait
         # These times count from the start.
         self._now = Stopwatch().elapsed
         self._due = 0.0
-        self._deadline = min(timing.timeout + timing.wait, _REPEATABLE_SECONDS)
-        if timing.is_poll:
-            self._deadline = timing.wait + (self._patience if timing.is_keep_alive else self._again)
-        self._order = [timing.at] if timing.at else replicas.in_order()
-        self._not_before = dict.fromkeys(self._order, 0.0)
-        self._open: dict[Attempt, Connections] = {}
-        self._outcomes: SimpleQueue[tuple[Attempt, Response | Exception]] = SimpleQueue()
+        self._deadline = self._pace.moment() if timing.at else min(timing.timeout + timing.wait, _REPEATABLE_SECONDS)
+        self._hedging = Hedging(replicas, self._pace, [timing.at] if timing.at else replicas.in_order())
+        self._order, self._open = self._hedging.order, self._hedging.open
+        self._outcomes: SimpleQueue[tuple[Attempt, Outcome]] = SimpleQueue()
         self._asks = True
         self._failures = 0
         self._last: Exception | None = None
@@ -123,70 +120,64 @@ class Call:
     def _look_further(self) -> None:
         """An attempt has failed or is late, so the replicas may have been replaced."""
         self._replicas.members.check_new(self._is_over)
-        for each in self._replicas.members.usable():
-            if each not in self._not_before:
-                self._not_before[each] = 0
-                self._order.insert(0, each)
+        self._order[:0] = [each for each in self._replicas.members.usable() if each not in self._order]
 
     def _ask(self) -> None:
-        if self._open or self._failures:
+        timing, is_first = self._timing, not self._open and not self._failures
+        if not is_first:
             self._look_further()
-        now, count = self._now(), len(self._order)
-        for attempt, replica in self._open.items():
-            if attempt.progress and attempt.progress.elapsed() < self._again:
-                self._due = now + self._patience
-                return
-            if attempt.started.elapsed() >= self._hold + 3 * self._again:
-                self._replicas.own.missed(replica.address)
-            elif replica.silence.elapsed() < self._again:
-                # It answers other calls, so it is only busy.
-                self._not_before[replica] = now + self._again
-        # Any majority has a replica that serves, if the cell does.
-        together = count // 2 + 1 if self._timing.is_keep_alive and (self._timing.is_urgent or self._open) else 1
-        self._due = now + self._patience
-        chosen: list[Connections] = []
-        for replica in [each for each in self._order if self._not_before[each] <= now]:
-            # One repeated attempt at a time gets past a dead connection. More would use up sockets in an outage.
-            asked = list(self._open.values())
-            if len(chosen) < together and (replica not in asked or len(set(asked)) == len(asked)):
-                chosen.append(replica)
-                self._order.remove(replica)
-                self._order.append(replica)
-                self._not_before[replica] = now + self._hold + self._again
-                self._start(replica, is_alone=together == 1 and not asked)
-        if not chosen:
+        if not (replica := self._hedging.next(self._deadline - self._now())):
+            self._due = self._now() + _LOOK_AGAIN_SECONDS
             return
-        self._asks = not self._timing.is_poll
-        self._due = now + self._hold + self._patience
-        if len(self._open) > 1 and not self._timing.is_keep_alive:
-            self._patience = min(2 * self._patience, self._timing.timeout / 6)
+        if timing.is_poll and not is_first:
+            # The wait is over, so a hedge asks for an answer at once.
+            self._wait = 0
+        attempt = self._attempt_at(replica)
+        is_in_no_hurry = timing.is_poll and not timing.is_keep_alive and is_first
+        self._due = self._now() + attempt.hold + (self._pace.moment() if is_in_no_hurry else self._pace.late())
+        self._asks = not timing.at
+        self._hedging.add(attempt, replica)
+        COUNT["attempts"] += 1
+        if not replica.send_on_channel(attempt):
+            self._by_http(attempt, replica)
 
-    def _start(self, replica: Connections, is_alone: bool) -> None:
-        timing = self._timing
-        left = timing.timeout + timing.wait if timing.is_poll else self._deadline - self._now()
+    def _attempt_at(self, replica: Replica) -> Attempt:
+        timing, path, body, outcomes = self._timing, self._path, self._body, self._outcomes
+        if timing.is_keep_alive:
+            body = json.dumps({"ack": timing.ack, "waitMs": int(self._wait * 1000)}).encode()
+        elif timing.is_poll:
+            path += f"&waitMs={int(self._wait * 1000)}"
+        hold = self._wait + min(len(body or b"") / _BYTES_A_SECOND, timing.timeout / 2)
+        left = timing.timeout if timing.at else self._deadline - self._now()
         limit = left + 1
         if replica in self._open.values():
-            limit = min(limit, self._hold + max(2 * self._again, 0 if timing.is_keep_alive else self._now()))
-            if replica.silence.elapsed() >= self._again:
-                # A firewall may have dropped all connections.
-                replica.close_idle()
-        brief = min(self._hold + self._patience, self._deadline - self._now(), self._look)
-        attempt = Attempt(limit, brief if is_alone else 0, 3 * self._again, self._is_over)
-        self._open[attempt] = replica
-        COUNT["attempts"] += 1
+            # The first attempt there is the first to be answered. Its copies must not use up sockets in an outage.
+            limit = min(limit, hold + max(2 * self._pace.moment(), 0 if timing.is_keep_alive else self._now()))
         # A replica without a leader must say so before the call ends.
-        left = min(left, timing.timeout)
-        headers = {"Lockservice-Timeout-Ms": str(max(1, min(60_000, int(left * 750)))), **self._headers}
+        server_ms = max(1, min(60_000, int(min(left, timing.timeout) * 750)))
+        headers = {"Lockservice-Timeout-Ms": str(server_ms), **self._headers}
+
+        def on_end(attempt: Attempt, outcome: Outcome) -> None:
+            # An answer that comes after the end of the call also shows that the replica serves.
+            if isinstance(outcome, Reply) and outcome.is_service():
+                replica.served(attempt)
+            outcomes.put((attempt, outcome))
+
+        request = self._replicas.prepare(self._method, path, body, headers)
+        return Attempt(request, limit, self._is_over, on_end, self._wait, hold)
+
+    def _by_http(self, attempt: Attempt, replica: Replica) -> None:
+        attempt.channel, attempt.stall = None, 3 * self._pace.moment()
+        if len(self._open) == 1:
+            attempt.brief = min(min(self._due, self._deadline) - self._now(), self._look)
 
         def send() -> Iterator[None]:
-            outcome: Response | Exception
+            outcome: Outcome
             try:
-                outcome = yield from self._replicas.send(
-                    replica, attempt, self._method, self._path, self._body, headers
-                )
+                outcome = yield from replica.connections.exchange(attempt)
             except Exception as error:
                 outcome = error
-            self._outcomes.put((attempt, outcome))
+            attempt.end(outcome)
 
         steps = send()
         for _ in steps:
@@ -195,24 +186,35 @@ class Call:
                 return
             except RuntimeError:
                 # Some versions of Python start no thread while they exit.
-                attempt.limit = timing.wait + left / min(3, len(self._order))
+                attempt.limit = attempt.wait + min(self._deadline - self._now(), self._timing.timeout) / min(
+                    3, len(self._order)
+                )
 
-    def _judge(self, attempt: Attempt, outcome: Response | Exception) -> Response | None:
+    def _judge(self, attempt: Attempt, ended: Outcome) -> Response | None:
         """Returns the cell's answer or raises its refusal. After any other outcome, it plans the next attempt."""
+        if ended is None:
+            self._by_http(attempt, self._open[attempt])
+            return None
         replica = self._open.pop(attempt)
+        outcome = ended if isinstance(ended, Exception) else self._replicas.accept(replica, ended)
         pause, is_rejected = 0.0, False
         if isinstance(outcome, Exception):
             if not isinstance(outcome, (OSError, http.client.HTTPException)):
                 raise outcome
+            attempt.is_timed_out = attempt.left() < 0.01
             # That an attempt has run out of time tells less than any other failure.
-            self._last = self._last if self._last and attempt.left() < 0.01 else outcome
+            self._last = self._last if self._last and attempt.is_timed_out else outcome
             self._may_be_done |= self._is_write and not isinstance(outcome, NotSent)
+            if attempt.is_timed_out and self._open:
+                # That is no news, so it changes no plan.
+                return None
             is_rejected = isinstance(outcome.__cause__, ssl.SSLCertVerificationError)
         elif outcome.status < 400:
             self._served(attempt, replica)
             return outcome
         else:
             self._last = error = refusal(outcome.json())
+            attempt.code = error.code
             if outcome.status == 401:
                 is_rejected = True
                 self._may_be_done |= self._is_write and "Lockservice-Outcome" in outcome.headers
@@ -224,16 +226,17 @@ class Call:
                 self._served(attempt, replica)
                 self._refused(error, outcome.status)
                 return None
+        self._hedging.failed(attempt)
         self._retry(replica, pause, is_rejected)
         return None
 
-    def _served(self, attempt: Attempt, replica: Connections) -> None:
-        self._replicas.served(replica, self._now())
+    def _served(self, attempt: Attempt, replica: Replica) -> None:
+        self._hedging.answered(attempt, replica)
+        self._replicas.served(replica, attempt)
+        if self._timing.on_answer:
+            self._timing.on_answer(attempt.started)
         if self._is_write:
             self._replicas.last_write = Stopwatch()
-        # A wait that a change has ended says nothing about the line.
-        if (seconds := attempt.started.elapsed() - self._timing.wait) >= 0:
-            self._replicas.round_trip = seconds
 
     def _refused(self, error: Error, status: int) -> None:
         is_of_one = status in _STATUSES_OF_ONE_ATTEMPT or error.code.startswith(_CODES_OF_ONE_ATTEMPT)
@@ -245,13 +248,12 @@ class Call:
     def _stop(self) -> None:
         """The open attempts get a moment more, because they may settle the outcome."""
         self._asks = False
-        self._deadline = min(self._deadline, self._now() + self._again)
+        self._deadline = min(self._deadline, self._now() + self._pace.moment())
 
-    def _retry(self, replica: Connections, pause: float, is_rejected: bool) -> None:
+    def _retry(self, replica: Replica, pause: float, is_rejected: bool) -> None:
         self._where = replica.address
         log.debug("%s %s failed at %s: %s", self._method, self._path, self._where, self._last)
         self._replicas.failed(replica)
-        self._not_before[replica] = 0
         self._failures += 1
         if self._failures >= len(self._order):
             # Credentials that have worked may be renewed in a moment. Others are wrong.
@@ -260,7 +262,7 @@ class Call:
             pause = max(pause, self._replicas.own.pause(backoff(self._failures - len(self._order))))
         left = self._deadline - self._now()
         self._due = self._now() + min(pause, self._timing.timeout / 24 if self._timing.is_keep_alive else left / 2)
-        self._asks &= left >= 0.05
+        self._asks &= left >= 0.05 and not (self._timing.is_poll and self._wait)
 
     def _failure(self) -> Error:
         last = self._refusal or self._last or TimeoutError(f"no complete answer within {self._now():.1f} s")

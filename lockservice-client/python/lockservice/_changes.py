@@ -26,7 +26,7 @@ def changes(sessions: Sessions, name: str, path: str, read: Callable[[Any], _T])
     since, data, failures = None, None, 0
     while not sessions.is_closing():
         try:
-            query = "" if since is None else f"&since={since}&waitMs={_POLL_SECONDS * 1000}"
+            query = "" if since is None else f"&since={since}"
             timing: Timing | None = None if since is None else Timing(cell.timeout, _POLL_SECONDS, is_poll=True)
             reply = cell.request("GET", path + query, None, accept, timing, sessions.is_closing)
             if since is not None and reply.headers["Lockservice-Data"] != data:

@@ -53,7 +53,8 @@ class Client:
     The arguments up to `token_file` default to the variables that lockctl reads, such as LOCKSERVICE_CELL. Operators
     see `name` beside a lock. `lease` is how long the cell keeps the locks of a silent program, and `timeout` how long a
     call tries to reach the cell. With `cell_id`, the client uses only the cell with that id. With
-    `discover_replicas=False`, it uses only the given addresses: the first that serves.
+    `discover_replicas=False`, it uses only the given addresses: the first that serves. With `channel=False`, all
+    requests go by plain HTTP instead of over one WebSocket, and each waiting one takes a connection.
     """
 
     def __init__(
@@ -70,13 +71,14 @@ class Client:
         lease: float = 12,
         timeout: float = 10,
         discover_replicas: bool = True,
+        channel: bool = True,
     ) -> None:
         if not 1 <= lease <= 86400 or not timeout > 0:
             raise ValueError("lease must be 1 to 86,400 seconds, and timeout more than 0 seconds")
         replicas, identity = addresses(cell), Identity(authority, certificate, key, token, token_file)
         if replicas[0].tls:
             identity.tls()
-        self._cell = Cell(Replicas(replicas, identity, pinned_id(cell_id)), timeout)
+        self._cell = Cell(Replicas(replicas, identity, pinned_id(cell_id), channel, timeout), timeout)
         program = os.path.basename(sys.argv[0]) if sys.argv else ""
         self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease)
         if discover_replicas or len(replicas) > 1:

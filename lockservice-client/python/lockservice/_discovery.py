@@ -12,6 +12,10 @@ from ._call import Timing
 from ._cell import Cell
 from ._clock import pause, spread
 from ._errors import Error
+from ._names import prepare
+from ._pace import LATE_SECONDS
+from ._replica import Replica
+from ._spread import Spreader
 
 _POLL_SECONDS = 20
 _RETURN_SECONDS = 5
@@ -46,15 +50,35 @@ class Discovery:
 
     def _go_back(self) -> None:
         """Returns to the first given address that serves, because the others may be far, or meant for other clients."""
-        cell = self._cell
-        for each in cell.replicas.members.preferred_to(cell.replicas.current):
-            with suppress(Error):
-                timing = Timing(cell.timeout, is_poll=True, at=each)
-                cell.request("GET", "/v1/cell/replicas", None, None, timing, self._is_over)
-                cell.replicas.current = each
+        replicas = self._cell.replicas
+        for each in replicas.members.preferred_to(replicas.current):
+            if self._move_to(each):
                 return
 
+    def _spread(self, order: Spreader) -> None:
+        """Moves to the first near voter in this client's own order. A slow cell is spared that handshake."""
+        replicas = self._cell.replicas
+        current, listed = replicas.current, replicas.members.listed
+        for each in order.preferred_to(current, replicas.members.usable()):
+            # A client that was given a proxy does not trade it for a replica, or the other way round.
+            is_worth_it = (each.address in listed) == (current.address in listed) and replicas.round_trip < LATE_SECONDS
+            if is_worth_it and order.is_near(each, current) and self._move_to(each):
+                return
+
+    def _move_to(self, replica: Replica) -> bool:
+        """Lets new calls begin at this replica, if it serves."""
+        cell = self._cell
+        try:
+            cell.request("GET", "/v1/cell/replicas", None, None, Timing(cell.timeout, at=replica), self._is_over)
+        except Error:
+            return False
+        cell.replicas.current = replica
+        return True
+
     def _follow(self) -> None:
+        order = Spreader()
+        for each in self._cell.replicas.members.usable():
+            prepare(each.address.host)
         cell, query, seconds = self._cell, "", float(_PAUSE_SECONDS)
         while not pause(seconds, self._is_over):
             timing = Timing(cell.timeout, _POLL_SECONDS, is_poll=True) if query else None
@@ -67,7 +91,9 @@ class Discovery:
                 cell.replicas.members.update(page["replicas"])
                 if page.get("observerCount"):
                     self._go_back()
-                query, seconds = f"?known={quote(page['tag'])}&waitMs={_POLL_SECONDS * 1000}", 0.1
+                else:
+                    self._spread(order)
+                query, seconds = f"?known={quote(page['tag'])}", 0.1
             except (Error, ValueError, KeyError) as error:
                 query, seconds = "", spread() + (_PAUSE_SECONDS if cell.is_temporary(error) else _REFUSED_SECONDS)
         if self._owner() is None:

@@ -10,8 +10,12 @@ from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 from typing import Any
 
-from ._connections import Attempt, Connections
+from ._attempt import Attempt, Request
+from ._connections import Connections
+from ._dialer import Dialer
+from ._names import prepare
 from ._own_cell import OwnCell
+from ._replica import Replica
 from ._settings import Address, Identity
 
 _CHECK_SECONDS = 5
@@ -21,17 +25,19 @@ _CHECK_PAUSE_SECONDS = 1
 class Members:
     """It needs no mutex, which a fork could leave locked."""
 
-    def __init__(self, addresses: list[Address], identity: Identity, own: OwnCell) -> None:
+    def __init__(
+        self, addresses: list[Address], identity: Identity, own: OwnCell, replica_at: Callable[[Address], Replica]
+    ) -> None:
         # The addresses in the cell's last list, and when each may be checked next.
         self.listed: dict[Address, float] = {}
-        self._given = [Connections(each, identity) for each in addresses]
-        self._learnt: dict[Address, Connections] = {}
-        self._identity, self._anonymous, self._own = identity, identity.anonymous(), own
+        self._given = [replica_at(each) for each in addresses]
+        self._learnt: dict[Address, Replica] = {}
+        self._replica_at, self._anonymous, self._own = replica_at, identity.anonymous(), own
 
-    def usable(self) -> list[Connections]:
+    def usable(self) -> list[Replica]:
         return [*self._given, *self._learnt.copy().values()]
 
-    def preferred_to(self, current: Connections) -> Iterator[Connections]:
+    def preferred_to(self, current: Replica) -> Iterator[Replica]:
         """The given addresses before the current one. One voter is as good as another."""
         for each in self._given:
             if each is current or (each.address in self.listed and current.address in self.listed):
@@ -42,8 +48,10 @@ class Members:
         """Takes the cell's list. Each address gets the scheme of the given ones."""
         tls = self._given[0].address.tls
         self.listed = {Address(tls, each["host"].strip("[]"), each["http"]): -math.inf for each in replicas}
+        for address in self.listed:
+            prepare(address.host)
         for gone in self._learnt.copy().keys() - self.listed.keys():
-            self._learnt.pop(gone).close()
+            self._learnt.pop(gone).connections.close()
         self._tell_own_cell()
 
     def check_new(self, is_over: Callable[[], bool]) -> None:
@@ -58,12 +66,12 @@ class Members:
                     threading.Thread(target=list, args=(steps,), name="lockservice-check", daemon=True).start()
 
     def _check(self, address: Address, listed: dict[Address, float], is_over: Callable[[], bool]) -> Iterator[None]:
-        attempt = Attempt(_CHECK_SECONDS, 0, 0, is_over)
-        line = Connections(address, self._anonymous)
+        attempt = Attempt(Request("GET", "/health/live", None, {}), _CHECK_SECONDS, is_over)
+        line = Connections(Dialer(address, self._anonymous))
         with suppress(OSError, ValueError, http.client.HTTPException), closing(line):
-            status, headers, _ = yield from line.exchange(attempt, "GET", "/health/live", None, {})
+            status, headers, _ = yield from line.exchange(attempt)
             if status == 200 and headers["Lockservice-Cell-Id"] == self._own.id and address in self.listed:
-                self._learnt.setdefault(address, Connections(address, self._identity))
+                self._learnt.setdefault(address, self._replica_at(address))
                 self._tell_own_cell()
         listed[address] = time.monotonic() + _CHECK_PAUSE_SECONDS
 

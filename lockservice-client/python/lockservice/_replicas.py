@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import json
 import logging
-from collections.abc import Generator
 from dataclasses import dataclass
 from email.message import Message
 from typing import Any
 
+from ._attempt import Attempt, NotSent, Reply, Request
+from ._budget import Budget
 from ._clock import Stopwatch
-from ._connections import Attempt, Connections, NotSent
 from ._errors import refusal
 from ._members import Members
 from ._own_cell import OwnCell
+from ._replica import Replica
 from ._settings import Address, Identity
 
 log = logging.getLogger("lockservice")
@@ -34,55 +35,55 @@ class Response:
 class Replicas:
     """What all calls of a client share."""
 
-    def __init__(self, addresses: list[Address], identity: Identity, cell_id: str) -> None:
+    def __init__(
+        self, addresses: list[Address], identity: Identity, cell_id: str, channel: bool, timeout: float
+    ) -> None:
         self.own = OwnCell(addresses, cell_id)
-        self.members = Members(addresses, identity, self.own)
-        # Where a call begins, and how many seconds the last answer took.
+        self.members = Members(addresses, identity, self.own, lambda each: Replica(each, identity, channel, timeout))
+        self.budget = Budget()
+        # Where a call begins, and how many seconds answers have lately taken.
         self.current = self.members.usable()[0]
         self.round_trip = 0.0
         self.last_write = Stopwatch()
         self.was_accepted = False
         self._identity = identity
 
-    def send(
-        self,
-        replica: Connections,
-        attempt: Attempt,
-        method: str,
-        path: str,
-        body: bytes | None,
-        given: dict[str, str],
-    ) -> Generator[None, None, Response]:
-        headers = dict(given)
-        if cell_id := self.own.id:
-            headers.setdefault("Lockservice-Cell-Id", cell_id)
-        if token := self._identity.token():
-            headers["Authorization"] = f"Bearer {token}"
-        response = Response(*(yield from replica.exchange(attempt, method, path, body, headers)))
+    def prepare(self, method: str, path: str, body: bytes | None, headers: dict[str, str]) -> Request:
+        """Adds the cell's id and the token, as they are now."""
+        named = {"Lockservice-Cell-Id": self.own.id} if self.own.id else {}
+        return Request(method, path, body, {**named, **headers}, self._identity.token())
+
+    def accept(self, replica: Replica, reply: Reply) -> Response | OSError:
+        """The answer of a proxy or of another cell is like none."""
+        response = Response(*reply)
         if not _is_of_a_replica(response):
-            raise OSError(f"status {response.status} came from something else than a replica; check http or https")
-        replica.silence = Stopwatch()
+            advice = "check that the proxy reaches the cell" if response.status >= 500 else "check http or https"
+            return OSError(f"status {response.status} came from something else than a replica; {advice}")
         named = response.headers.get("Lockservice-Cell-Id", "")
         refuses_id = response.status == 421 and response.json()["code"] == "wrong-cell-id"
         if not self.own.accepts(replica.address, named, response.status, refuses_id):
             # An attempt from before the client knew an id has run there.
-            raise NotSent(refusal(response.json())) if refuses_id else OSError(f"the other cell {named} has answered")
+            return NotSent(refusal(response.json())) if refuses_id else OSError(f"the other cell {named} has answered")
         return response
 
-    def in_order(self) -> list[Connections]:
+    def in_order(self) -> list[Replica]:
         """The order in which a call asks. Addresses that the cell does not list may be gone, so they come last."""
         usable, current = self.members.usable(), self.current
         first = usable.index(current) if current in usable else 0
         turned = usable[first:] + usable[:first]
         return sorted(turned, key=lambda each: each is not current and each.address not in self.members.listed)
 
-    def served(self, replica: Connections, call_seconds: float) -> None:
+    def served(self, replica: Replica, attempt: Attempt) -> None:
         """The client stays with a replica that answers other calls, because a move costs connections."""
         self.was_accepted = True
-        if self.current.silence.elapsed() >= call_seconds:
+        if self.current.silence() >= attempt.started.elapsed():
             self.current = replica
+        self.budget.add()
+        # A wait that a change has ended says nothing about the line.
+        if (took := attempt.started.elapsed() - attempt.wait) >= 0:
+            self.round_trip = max(took, (self.round_trip + took) / 2)
 
-    def failed(self, replica: Connections) -> None:
+    def failed(self, replica: Replica) -> None:
         self.own.missed(replica.address)
         if self.current is replica:
             self.current = next((each for each in self.in_order() if each is not replica), replica)

@@ -26,7 +26,7 @@ _DRIFT = 0.16
 # Shorter than the timeouts of common proxies.
 _LONGEST_WAIT_SECONDS = 20
 
-# Each keep-alive that waits at the cell takes a connection. Further sessions wait here, unless they are in a queue.
+# Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue.
 _MOST_WAITING = 64
 
 # A close looks this often whether the work and the releases have ended.
@@ -34,6 +34,8 @@ _CLOSE_LOOK_SECONDS = 0.01
 
 # A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
 _GRACE_SECONDS = 45
+
+_JSON = {"Content-Type": "application/json"}
 
 # The sessions of all clients that the cell may still have.
 _open: set[Session] = set()
@@ -243,7 +245,6 @@ class Session:
 
     def _keep_alive(self) -> None:
         ack, failures, waiting = 0, 0, self._client.waiting.setdefault(self._process, set())
-        is_urgent = False
         while not self._is_over and not self._cell.refuses_calls:
             spare = self._spare()
             wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if spare > 0 and not failures else 0
@@ -253,12 +254,12 @@ class Session:
                 wait = 0
             elif wait and not self._is_queued:
                 waiting.add(self)
-            fields = {"ack": ack, "waitMs": int(wait * 1000)}
-            timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, is_urgent=is_urgent)
+            answered: list[Stopwatch] = []
+            timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, ack=ack, on_answer=answered.append)
             try:
                 with nullcontext() if wait else self._client.turns.one(self._lease):
                     path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
-                    kept = self._cell.request("POST", path, fields, None, timing, lambda: self._is_over).json()
+                    kept = self._cell.request("POST", path, None, _JSON, timing, lambda: self._is_over).json()
             except SessionExpired:
                 self._end("the cell has ended the session")
                 return
@@ -266,8 +267,7 @@ class Session:
                 return
             except Error as error:
                 failures += 1
-                is_urgent = not (wait and sent.elapsed() < wait and self._spare() > 0)
-                if not is_urgent:
+                if wait and sent.elapsed() < wait and self._spare() > 0:
                     self._wait(lambda: self._is_queued, spread(self._spare()))
                 if not wait and not self._is_over:
                     if failures <= 2:
@@ -276,8 +276,8 @@ class Session:
                 continue
             finally:
                 waiting.discard(self)
-            failures, is_urgent = 0, False
-            self._renewed(kept, sent)
+            failures = 0
+            self._renewed(kept, answered[0])
             if kept["events"]:
                 ack = kept["events"][-1]["seq"]
             else:

@@ -26,6 +26,11 @@ class Address(NamedTuple):
         host = f"[{self.host}]" if ":" in self.host else self.host
         return f"{'https' if self.tls else 'http'}://{host}:{self.port}"
 
+    def authority(self) -> str:
+        """The value of the header Host."""
+        host = f"[{self.host}]" if ":" in self.host else self.host.encode("idna").decode()
+        return host if self.port == (443 if self.tls else 80) else f"{host}:{self.port}"
+
 
 def _variable(name: str) -> str | None:
     return os.environ.get(f"LOCKSERVICE_{name}", "").strip() or None

@@ -20,6 +20,7 @@ client = lockservice.Client(
     lease=int(sys.argv[1]) / 1000,
     timeout=int(sys.argv[2]) / 1000,
     discover_replicas=os.environ.get("DRIVER_DISCOVERS") == "1",
+    channel=os.environ.get("DRIVER_HTTP") != "1",
 )
 
 

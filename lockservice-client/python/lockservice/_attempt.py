@@ -1,0 +1,80 @@
+"""What a call and the threads that carry its attempts tell each other."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from email.message import Message
+from typing import NamedTuple, Union
+
+from ._clock import Stopwatch
+
+# A connection without requests is closed after this time.
+IDLE_SECONDS = 30
+
+
+class NotSent(OSError):
+    """There was no connection to the own cell, so it cannot have got the request."""
+
+
+class Request(NamedTuple):
+    method: str
+    path: str
+    body: bytes | None
+    headers: dict[str, str]
+    token: str | None = None
+
+
+class Reply(NamedTuple):
+    status: int
+    headers: Message
+    body: bytes
+
+    def is_service(self) -> bool:
+        """Whether a replica has done what it was asked, or has refused that for the cell's own reasons."""
+        return self.status < 500 and self.status not in (401, 421) and "Lockservice-Replica" in self.headers
+
+
+# None says that the request has not run, and that plain HTTP must carry it.
+Outcome = Union[Reply, Exception, None]
+
+
+@dataclass(eq=False)
+class Attempt:
+    request: Request
+    limit: float
+    is_call_over: Callable[[], bool]
+    on_end: Callable[[Attempt, Outcome], None] = lambda *_: None
+    # How long the cell may keep it, and how long it may take even on a quick line.
+    wait: float = 0
+    hold: float = 0
+    # Over HTTP, how long the caller's thread can wait for the reply to begin, and then for each of its parts.
+    brief: float = 0
+    stall: float = 0
+    # It would rather wait for a new connection than use the present one.
+    is_in_doubt: bool = False
+    started: Stopwatch = field(default_factory=Stopwatch)
+    is_sent: bool = False
+    is_wanted: bool = True
+    is_timed_out: bool = False
+    # The code of the replica's refusal.
+    code: str = ""
+    # The one that carries it, if any.
+    channel: object = None
+    # The time since the last part of its reply, or of a long reply before it on the channel.
+    since_progress: Callable[[], float] = lambda: math.inf
+
+    def left(self) -> float:
+        return max(0.001, self.limit - self.started.elapsed())
+
+    def late_by(self) -> float:
+        return self.started.elapsed() - self.hold
+
+    def may_send(self) -> bool:
+        """A call first withdraws its attempts, and then looks which were sent. So this order leaves no gap."""
+        self.is_sent = True
+        return self.is_wanted and not self.is_call_over()
+
+    def end(self, outcome: Outcome) -> None:
+        self.on_end(self, outcome)

@@ -1,0 +1,166 @@
+"""Many requests on one connection. docs/reference/channel.md has the protocol."""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from base64 import b64decode, b64encode
+from dataclasses import dataclass, field
+from http.client import HTTPMessage
+from selectors import EVENT_READ, EVENT_WRITE
+
+from ._attempt import IDLE_SECONDS, Attempt, NotSent, Reply, Request
+from ._clock import Stopwatch
+from ._loop import Loop
+from ._websocket import LARGEST_MESSAGE, WebSocket, hang_up
+
+# A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line.
+_LARGEST_BODY = 16_384
+
+_KEEP_ALIVE = re.compile("POST /v1/sessions/[^/?]+/keepalive")
+_TARGET = re.compile("(GET|PUT|POST|PATCH|DELETE) /v1/(?!.*push=)[!-~]*")
+
+# Any other header may mean something else on a channel.
+_HEADER = re.compile(r"(Lockservice-[A-Za-z-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type)\n[ -~]+")
+
+
+def suits_channel(request: Request) -> bool:
+    return (
+        len(request.body or b"") <= _LARGEST_BODY
+        and bool(_TARGET.fullmatch(f"{request.method} {request.path}"))
+        and all(
+            isinstance(value, str) and _HEADER.fullmatch(f"{name}\n{value}") for name, value in request.headers.items()
+        )
+    )
+
+
+def _is_counted(number: int) -> bool:
+    """Whether flow control covers it. Keep-alives have the odd ids, so this is known also after a cancellation."""
+    return number % 2 == 0
+
+
+@dataclass
+class _Pending:
+    attempt: Attempt
+    status: int = 0
+    headers: HTTPMessage = field(default_factory=HTTPMessage)
+    body: bytearray = field(default_factory=bytearray)
+
+
+class Channel:
+    """Only the loop uses it. After a silence of `timeout` seconds it counts as dead."""
+
+    def __init__(
+        self, loop: Loop, socket: WebSocket, limits: dict[str, int], token: str | None, timeout: float
+    ) -> None:
+        self.token = token
+        self.is_retired = False
+        self._selector, self._socket, self._limits, self._timeout = loop.selector, socket, limits, timeout
+        self._pending: dict[int, _Pending] = {}
+        self._last_id = 0
+        # The counted requests in flight, and the bytes for which no credit was returned yet.
+        self._requests = self._sent_bytes = self._read_bytes = 0
+        self._silence = self._idle = Stopwatch()
+        self._is_in_reply = False
+        socket.line.setblocking(False)
+        self._selector.register(socket.line, EVENT_READ, self)
+
+    def retire(self) -> None:
+        """Closes the channel once its requests have ended."""
+        self.is_retired = True
+        self._settle()
+
+    def close(self, why: object) -> None:
+        self.is_retired = True
+        for number in list(self._pending):
+            self._end(number).end(OSError(f"the channel has ended: {why}"))
+        self._settle()
+
+    def _settle(self) -> None:
+        """Ends each step: it writes, and says what the loop waits for."""
+        line = self._socket.line
+        if line.fileno() < 0:
+            return
+        self._socket.flush()
+        if self.is_retired and not self._pending:
+            self._selector.unregister(line)
+            hang_up(line)
+        else:
+            self._selector.modify(line, EVENT_READ | (EVENT_WRITE if self._socket.unsent else 0), self)
+
+    def send(self, attempt: Attempt) -> None:
+        method, path, body, headers, _ = attempt.request
+        self._last_id += 2
+        number = self._last_id + bool(_KEEP_ALIVE.fullmatch(f"{method} {path}"))
+        content = {"base64": b64encode(body).decode()} if body else {}
+        text = json.dumps({"id": number, "method": method, "path": path, "headers": headers, **content}).encode()
+        limits = self._limits
+        is_full = self._requests >= limits["maxRequests"] or self._sent_bytes + len(text) > limits["windowBytes"]
+        if len(text) > LARGEST_MESSAGE or (_is_counted(number) and is_full):
+            attempt.end(None)
+        elif not attempt.may_send():
+            attempt.end(NotSent("the call has ended"))
+        else:
+            if _is_counted(number):
+                self._requests += 1
+                self._sent_bytes += len(text)
+            self._pending[number] = _Pending(attempt)
+            attempt.channel, attempt.since_progress = self, self._since_progress
+            self._socket.send(text)
+            self._settle()
+
+    def _since_progress(self) -> float:
+        return self._silence.elapsed() if self._is_in_reply or self._socket.is_in_message() else math.inf
+
+    def _end(self, number: int) -> Attempt:
+        self._requests -= _is_counted(number)
+        self._idle = Stopwatch()
+        return self._pending.pop(number).attempt
+
+    def sweep(self) -> None:
+        for number in [number for number, each in self._pending.items() if each.attempt.left() < 0.01]:
+            attempt = self._end(number)
+            self.is_retired |= (
+                attempt.late_by() >= self._timeout and self._silence.elapsed() >= attempt.started.elapsed()
+            )
+            self._socket.send(b'{"cancel":%d}' % number)
+            attempt.end(TimeoutError("timed out"))
+        self.is_retired |= not self._pending and self._idle.elapsed() >= IDLE_SECONDS
+        self._settle()
+
+    def transfer(self) -> None:
+        try:
+            if self._socket.receive():
+                self._silence = Stopwatch()
+            for text in self._socket.messages():
+                self._take(text)
+        except Exception as error:
+            self.close(error)
+        self._settle()
+
+    def _take(self, text: bytes) -> None:
+        # The body is the last field, and its caller parses it.
+        head, has_body, body = text[:-1].partition(b',"body":')
+        message = json.loads(head + b"}")
+        number, self._is_in_reply = message.get("id", -1), message.get("more", False)
+        self._sent_bytes -= message.get("credit", 0)
+        self._read_bytes += len(text) if _is_counted(number) else 0
+        if self._read_bytes >= self._limits["windowBytes"] / 8:
+            self._socket.send(b'{"credit":%d}' % self._read_bytes)
+            self._read_bytes = 0
+        if not (reply := self._pending.get(number)):
+            return
+        reply.status = reply.status or message["status"]
+        for name, value in message.get("headers", {}).items():
+            reply.headers[name] = value
+        if has_body:
+            reply.headers["Content-Type"] = "application/json" if reply.status < 400 else "application/problem+json"
+        reply.body += body or b64decode(message.get("base64", ""))
+        if not self._is_in_reply:
+            # A new connection may lead to the own cell, and it has the renewed credentials.
+            self.is_retired |= reply.status in (401, 421)
+            # A backup or a stream gets 406.
+            self._end(number).end(
+                None if reply.status == 406 else Reply(reply.status, reply.headers, bytes(reply.body))
+            )

@@ -1,0 +1,177 @@
+"""Opens the channel to one address when an attempt needs it, and replaces it when it is silent."""
+
+from __future__ import annotations
+
+import json
+import socket
+import threading
+import time
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Union
+from weakref import WeakSet
+
+from ._attempt import Attempt, NotSent
+from ._channel import Channel
+from ._clock import Stopwatch
+from ._dialer import Dialer
+from ._loop import own_loop
+from ._websocket import WebSocket, hang_up
+
+# The shortest time between two connections that take the place of a silent one.
+SPACING_SECONDS = 0.4
+
+# For so long, plain HTTP carries the requests after an upgrade was refused, or has only failed.
+_AFTER_REFUSAL_SECONDS = 60
+_AFTER_FAILURE_SECONDS = 1
+
+# The replica's first message follows the upgrade at once, unless a proxy swallows it.
+_HELLO_SECONDS = 3
+
+# A WebSocket with the replica's limits, or for how long to use plain HTTP, or an error that would also stop that.
+_Result = Union[tuple[WebSocket, dict[str, int]], int, Exception]
+
+
+@dataclass(eq=False)
+class _Opening:
+    token: str | None
+    started: Stopwatch = field(default_factory=Stopwatch)
+    # A second descriptor of the TCP connection, with which the loop can end the handshake of another thread.
+    handle: socket.socket | None = None
+
+
+class Channels:
+    """Belongs to one process. Its public methods run on `loop`, and each opening in a thread of its own."""
+
+    def __init__(self, dialer: Dialer, timeout: float) -> None:
+        self.loop = own_loop()
+        # Any thread may read these two. The first of the race that opens wins, and ends the others.
+        self.http_until = 0.0
+        self.race: list[_Opening] = []
+        self._dialer, self._timeout = dialer, timeout
+        self._token: str | None = None
+        self._current: Channel | None = None
+        self._all: WeakSet[Channel] = WeakSet()
+        self._waiting: list[Attempt] = []
+
+    def _usable(self) -> Channel | None:
+        return self._current if self._current and not self._current.is_retired else None
+
+    def send(self, attempt: Attempt) -> None:
+        self._token = attempt.request.token
+        # A channel has the token of its upgrade.
+        if self._current and self._current.token != self._token:
+            self._current.retire()
+        if not self.race:
+            if not self._usable() and time.monotonic() >= self.http_until:
+                self._open()
+        elif not self.race[-1].handle and self.race[-1].started.elapsed() >= SPACING_SECONDS:
+            # A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
+            self._open()
+        if self.race and (attempt.is_in_doubt or not self._usable()):
+            self._waiting = [each for each in self._waiting if each.is_wanted] + [attempt]
+        else:
+            self._pass(attempt)
+
+    def _pass(self, attempt: Attempt) -> None:
+        if attempt.left() < 0.01:
+            attempt.end(NotSent("timed out"))
+        elif channel := self._usable():
+            channel.send(attempt)
+        else:
+            attempt.end(None)
+
+    def replace(self, silent: object) -> None:
+        """Opens another connection, unless the silent channel has a successor already."""
+        if self.race or (silent and silent is self._current):
+            self._open()
+
+    def confirm(self, served: object) -> None:
+        """Keeps a channel that has served a call, because it was only busy."""
+        if served and served is self._usable():
+            self._end_race()
+
+    def close(self) -> None:
+        self._end_race(NotSent("the client has left this replica"))
+        for each in list(self._all):
+            each.close("the client has left this replica")
+
+    def _end_race(self, error: Exception | None = None) -> None:
+        race, waiting, self.race, self._waiting = self.race, self._waiting, [], []
+        for opening in race:
+            if opening.handle:
+                hang_up(opening.handle)
+        for attempt in waiting:
+            if error:
+                attempt.end(error)
+            else:
+                self._pass(attempt)
+
+    def _open(self) -> None:
+        opening = _Opening(self._token)
+        self.race.append(opening)
+        try:
+            threading.Thread(target=self._connect, args=(opening,), name="lockservice-connect", daemon=True).start()
+        except RuntimeError:
+            # Some versions of Python start no thread while they exit.
+            self._ended(opening, _AFTER_FAILURE_SECONDS)
+
+    def _ended(self, opening: _Opening, result: _Result) -> None:
+        if opening.handle:
+            opening.handle.close()
+        if opening not in self.race:
+            if isinstance(result, tuple):
+                hang_up(result[0].line)
+            return
+        is_newest = opening is self.race[-1]
+        self.race.remove(opening)
+        if isinstance(result, tuple):
+            if self._current:
+                self._current.retire()
+            self._current = Channel(self.loop, *result, opening.token, self._timeout)
+            self._all.add(self._current)
+            self._end_race()
+        elif is_newest and isinstance(result, Exception):
+            self._end_race(result)
+        elif is_newest and isinstance(result, int):
+            self.http_until = 0 if self._usable() else time.monotonic() + result
+            self._end_race()
+
+    def _connect(self, opening: _Opening) -> None:
+        limit = max(10, min(self._timeout, 60))
+        result: _Result = _AFTER_FAILURE_SECONDS
+        try:
+            with ExitStack() as unless_open:
+                line = unless_open.enter_context(self._dialer.connect(limit)[0])
+                opening.handle = line.dup()
+                if opening in self.race:
+                    line = unless_open.enter_context(self._dialer.secure(line, limit))
+                    result = self._upgrade(WebSocket(line), opening.token)
+                if isinstance(result, tuple):
+                    unless_open.pop_all()
+        except OSError as error:
+            result = NotSent(str(error))
+            result.__cause__ = error
+        except Exception as error:
+            result = error
+        self.loop.post(partial(self._ended, opening, result))
+
+    def _upgrade(self, opened: WebSocket, token: str | None) -> _Result:
+        status = 0
+        try:
+            status = opened.upgrade(self._dialer.address.authority(), token)
+            self._dialer.keep_session(opened.line)
+            if status != 101:
+                return _AFTER_FAILURE_SECONDS if status >= 500 or status in (401, 429) else _AFTER_REFUSAL_SECONDS
+            opened.line.settimeout(_HELLO_SECONDS)
+            while (greeting := next(opened.messages(), None)) is None:
+                opened.receive()
+            return opened, json.loads(greeting)["hello"]
+        except socket.timeout:
+            if not status:
+                raise
+            return _AFTER_REFUSAL_SECONDS
+        except (OSError, ValueError, KeyError, TypeError):
+            # Plain HTTP gets the same failure with its explanation, or gets past a proxy that breaks upgrades.
+            return _AFTER_FAILURE_SECONDS

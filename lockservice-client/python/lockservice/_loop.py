@@ -1,0 +1,78 @@
+"""The one thread of a process that reads and writes all channels.
+
+Two threads must not share a TLS connection. And a mutex would not do: a fork could leave it locked, and a signal
+handler could wait for it.
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+import selectors
+import socket
+import threading
+import time
+from collections import deque
+from collections.abc import Callable
+from contextlib import suppress
+
+# A child process would share an epoll with its parent.
+Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
+
+_SWEEP_SECONDS = 1
+
+
+class Loop:
+    def __init__(self) -> None:
+        # The data of each socket has `transfer` for when it is ready, and `sweep` to end what has run out of time.
+        self.selector: selectors.BaseSelector = Selector()
+        self._tasks: deque[Callable[[], None]] = deque()
+        self._bell, self._ear = socket.socketpair()
+        self._bell.setblocking(False)
+        self.selector.register(self._ear, selectors.EVENT_READ, self)
+        threading.Thread(target=self._run, name="lockservice-channels", daemon=True).start()
+
+    def post(self, task: Callable[[], None]) -> None:
+        """Any thread may call this."""
+        self._tasks.append(task)
+        with suppress(BlockingIOError):
+            self._bell.send(b"!")
+
+    def transfer(self) -> None:
+        self._ear.recv(4_096)
+        while self._tasks:
+            _guarded(self._tasks.popleft())
+
+    def sweep(self) -> None:
+        pass
+
+    def _run(self) -> None:
+        swept = time.monotonic()
+        while True:
+            for key, _ in self.selector.select(_SWEEP_SECONDS):
+                _guarded(key.data.transfer)
+            if time.monotonic() - swept >= _SWEEP_SECONDS:
+                swept = time.monotonic()
+                for key in list(self.selector.get_map().values()):
+                    _guarded(key.data.sweep)
+
+
+def _guarded(step: Callable[[], None]) -> None:
+    try:
+        step()
+    except Exception:
+        logging.getLogger("lockservice").exception("a channel has failed; please report this")
+
+
+_loops: dict[int, Loop] = {}
+_starts: dict[int, threading.RLock] = {}
+
+
+def own_loop() -> Loop:
+    """Raises RuntimeError if Python starts no thread any more, and OSError if the process may open no more files."""
+    process = os.getpid()
+    if process not in _loops:
+        with _starts.setdefault(process, threading.RLock()):
+            if process not in _loops:
+                _loops[process] = Loop()
+    return _loops[process]

@@ -1,0 +1,72 @@
+"""The connections to one address. That may be a proxy with several replicas behind it."""
+
+from __future__ import annotations
+
+import math
+import os
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+
+from ._attempt import Attempt
+from ._channel import suits_channel
+from ._channels import SPACING_SECONDS, Channels
+from ._clock import Stopwatch
+from ._connections import Connections
+from ._dialer import Dialer
+from ._settings import Address, Identity
+
+_LONGEST_SPACING_SECONDS = 10
+
+
+class Replica:
+    def __init__(self, address: Address, identity: Identity, uses_channel: bool, timeout: float) -> None:
+        self.address = address
+        self.dialer = Dialer(address, identity)
+        self.connections = Connections(self.dialer)
+        # The time since it has served a call, and since a hedge was served in its place.
+        self.silence: Callable[[], float] = lambda: math.inf
+        self.since_overtaken: Callable[[], float] = lambda: math.inf
+        # It has got a hedge, and has served nothing since.
+        self.is_hedged = False
+        self._uses_channel, self._timeout = uses_channel, timeout
+        self._by_process: dict[int, Channels] = {}
+        # The first replacement of a connection since it has served a call, and the last.
+        self._first_replaced, self._last_replaced = 0.0, -math.inf
+
+    def send_on_channel(self, attempt: Attempt) -> bool:
+        """Returns False if plain HTTP must carry it."""
+        if self._uses_channel and os.getpid() not in self._by_process:
+            with suppress(RuntimeError, OSError):
+                self._by_process.setdefault(os.getpid(), Channels(self.dialer, self._timeout))
+        channels = self._by_process.get(os.getpid())
+        if not channels or time.monotonic() < channels.http_until or not suits_channel(attempt.request):
+            return False
+        channels.loop.post(partial(channels.send, attempt))
+        return True
+
+    def served(self, attempt: Attempt) -> None:
+        self.silence, self.is_hedged, self._first_replaced = Stopwatch().elapsed, False, 0
+        if (channels := self._by_process.get(os.getpid())) and channels.race:
+            channels.loop.post(partial(channels.confirm, attempt.channel))
+
+    def replace(self, silent: Attempt, addresses: int) -> None:
+        """Lets further attempts use another connection than this one did.
+
+        It does so ever more rarely, because a fleet must not keep a cell without a leader busy with handshakes.
+        """
+        now = time.monotonic()
+        self._first_replaced = self._first_replaced or now
+        spacing = addresses * max(SPACING_SECONDS, (self._last_replaced - self._first_replaced) / 4)
+        if now - self._last_replaced >= min(spacing, _LONGEST_SPACING_SECONDS):
+            self._last_replaced = now
+            self.dialer.turn += 1
+            self.connections.close_idle()
+            if channels := self._by_process.get(os.getpid()):
+                channels.loop.post(partial(channels.replace, silent.channel))
+
+    def close(self) -> None:
+        self.connections.close()
+        if channels := self._by_process.get(os.getpid()):
+            channels.loop.post(channels.close)
