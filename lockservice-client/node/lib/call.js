@@ -4,16 +4,14 @@
 const { randomUUID } = require('node:crypto');
 const { backoffMs, pause, stopwatch } = require('./clock.js');
 const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
-const { Attempt } = require('./replica.js');
+const { Hedging } = require('./hedging.js');
+const { Pace } = require('./pace.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
-/** @typedef {import('./replica.js').Replica} Replica */
+/** @typedef {import('./attempt.js').Attempt} Attempt */
 
-/** On a quick line, an attempt is late after this time. */
-const LATE_MS = 300;
-
-/** A replica that has not answered is asked again after this time, and counts as gone after three times as long. */
-const AGAIN_MS = 1_000;
+/** A call that holds an attempt back looks this often whether that may go. */
+const LOOK_MS = 50;
 
 /** A body gets the time that it needs on a thin line. Copies would only slow it down. */
 const BYTES_A_MS = 8;
@@ -34,19 +32,13 @@ class Call {
     #options;
     #isWrite;
     #mayBeDone;
-    /** How long an attempt may take even on a quick line. */
-    #holdMs;
-    #patienceMs;
-    #againMs;
+    #pace;
+    #hedging;
+    #open;
     /** These times count from the start. */
     #nowMs = stopwatch();
     #dueMs = 0;
     #deadlineMs;
-    /** @type {Map<Replica, number>} */
-    #notBeforeMs = new Map();
-    #order;
-    /** @type {Set<Attempt>} */
-    #open = new Set();
     /** @type {[Attempt, Reply | Error][]} */
     #outcomes = [];
     /** Each ends the check of a new address. @type {(() => void)[]} */
@@ -60,11 +52,11 @@ class Call {
     #refusal;
 
     /**
-     * @param {import('./cell.js').Cell} cell @param {{method: string, path: string, headers: Record<string, string>, body: Buffer}} request
+     * @param {import('./cell.js').Cell} cell @param {import('./channel.js').Request} request
      * @param {import('./cell.js').Options} options
      */
     constructor(cell, request, options) {
-        const { waitMs = 0, isPoll, isKeepAlive } = options;
+        const { waitMs = 0, isKeepAlive = false, at } = options;
         const timeoutMs = Math.min(options.timeoutMs ?? cell.settings.timeoutMs, REPEATABLE_MS);
         this.#cell = cell;
         this.#request = request;
@@ -72,13 +64,10 @@ class Call {
         this.#isWrite = !['GET', 'HEAD'].includes(request.method) && !isKeepAlive;
         this.#mayBeDone = this.#isWrite && 'idempotency-key' in request.headers;
         if (this.#isWrite) request.headers['idempotency-key'] ??= randomUUID();
-        const usualMs = 2 * cell.roundTripMs;
-        this.#patienceMs = Math.min(Math.max(LATE_MS, usualMs), timeoutMs / 6);
-        this.#againMs = Math.max(Math.min(AGAIN_MS, timeoutMs / 6), Math.min(usualMs, timeoutMs / 2));
-        this.#holdMs = waitMs + Math.min(request.body.length / BYTES_A_MS, timeoutMs / 2);
-        const pollMs = isKeepAlive ? this.#patienceMs : this.#againMs;
-        this.#deadlineMs = Math.min(waitMs + (isPoll ? pollMs : timeoutMs), REPEATABLE_MS);
-        this.#order = options.at ? [options.at] : cell.inOrder();
+        this.#pace = new Pace(cell, timeoutMs, isKeepAlive);
+        this.#deadlineMs = at ? this.#pace.momentMs() : Math.min(waitMs + timeoutMs, REPEATABLE_MS);
+        this.#hedging = new Hedging(cell, this.#pace, at ? [at] : cell.inOrder());
+        this.#open = this.#hedging.open;
     }
 
     leftMs() {
@@ -115,61 +104,48 @@ class Call {
     #lookFurther() {
         const { members } = this.#cell;
         this.#checks.push(...members.checkNew());
-        this.#order.unshift(...members.usable.filter((each) => !this.#order.includes(each)));
+        const { order } = this.#hedging;
+        order.unshift(...members.usable.filter((each) => !order.includes(each)));
     }
 
     #ask() {
-        if (this.#open.size > 0 || this.#failures > 0) this.#lookFurther();
-        const nowMs = this.#nowMs();
-        const { isKeepAlive, isUrgent, isPoll, timeoutMs } = this.#options;
-        for (const attempt of this.#open) {
-            if (attempt.sinceProgress() < this.#againMs) return void (this.#dueMs = nowMs + this.#patienceMs);
-            if (attempt.elapsed() >= this.#holdMs + 3 * this.#againMs) {
-                this.#cell.own.missed(attempt.replica.address);
-            } else if (attempt.replica.silenceMs() < this.#againMs) {
-                // It answers other calls, so it is only busy.
-                this.#notBeforeMs.set(attempt.replica, nowMs + this.#againMs);
-            }
-        }
-        // Any majority has a replica that serves, if the cell does.
-        const together = isKeepAlive && (isUrgent || this.#open.size > 0) ? (this.#order.length >> 1) + 1 : 1;
-        /** @type {Replica[]} */
-        const chosen = [];
-        for (const each of this.#order.filter((each) => (this.#notBeforeMs.get(each) ?? 0) <= nowMs)) {
-            const asked = new Set([...this.#open].map((attempt) => attempt.replica));
-            // One repeated attempt at a time gets past a dead connection. More would use up sockets in an outage.
-            if (chosen.length === together || (asked.has(each) && asked.size < this.#open.size)) continue;
-            chosen.push(each);
-            this.#start(each, asked.has(each));
-            this.#notBeforeMs.set(each, nowMs + this.#holdMs + this.#againMs);
-        }
-        if (chosen.length === 0) return void (this.#dueMs = nowMs + this.#patienceMs);
-        this.#order = [...this.#order.filter((each) => !chosen.includes(each)), ...chosen];
-        this.#asks = !isPoll;
-        this.#dueMs = nowMs + this.#holdMs + this.#patienceMs;
-        if (this.#open.size > 1 && !isKeepAlive) this.#patienceMs = Math.min(2 * this.#patienceMs, timeoutMs / 6);
+        const options = this.#options;
+        const isFirst = this.#open.size + this.#failures === 0;
+        if (!isFirst) this.#lookFurther();
+        const attempt = this.#hedging.next(this.leftMs());
+        if (!attempt) return void (this.#dueMs = this.#nowMs() + LOOK_MS);
+        // The wait is over, so a hedge asks for an answer at once.
+        if (options.isPoll && !isFirst) options.waitMs = 0;
+        attempt.waitMs = options.waitMs;
+        attempt.holdMs = options.waitMs + Math.min(this.#request.body.length / BYTES_A_MS, options.timeoutMs / 2);
+        const isInNoHurry = options.isPoll && !options.isKeepAlive && isFirst;
+        this.#dueMs = this.#nowMs() + attempt.holdMs + (isInNoHurry ? this.#pace.momentMs() : this.#pace.lateMs());
+        this.#asks = !options.at;
+        this.#start(attempt);
     }
 
-    /** @param {Replica} replica @param {boolean} isRepeated */
-    #start(replica, isRepeated) {
-        const { waitMs, timeoutMs, isPoll, isKeepAlive } = this.#options;
-        const { body, ...what } = this.#request;
-        // A firewall may have dropped all connections.
-        if (isRepeated && replica.silenceMs() >= this.#againMs) replica.closeIdle();
-        const leftMs = isPoll ? timeoutMs + waitMs : this.#deadlineMs - this.#nowMs();
-        const repeatedMs = this.#holdMs + Math.max(2 * this.#againMs, isKeepAlive ? 0 : this.#nowMs());
-        const limitMs = Math.min(leftMs + 1_000, isRepeated ? repeatedMs : Infinity);
+    /** @param {Attempt} attempt */
+    #start(attempt) {
+        const { waitMs, timeoutMs, isPoll, isKeepAlive, ack, at } = this.#options;
+        const { replica, holdMs } = attempt;
+        const what = { ...this.#request, headers: { ...this.#request.headers } };
+        if (isKeepAlive) what.body = Buffer.from(JSON.stringify({ ack, waitMs }));
+        else if (isPoll) what.path += `&waitMs=${waitMs}`;
+        const leftMs = at ? timeoutMs : this.#deadlineMs - this.#nowMs();
+        // The first attempt at an address is the first to be answered. Its copies must not use up sockets in an outage.
+        const isCopy = [...this.#open].some((each) => each.replica === replica);
+        const copyMs = holdMs + Math.max(2 * this.#pace.momentMs(), isKeepAlive ? 0 : this.#nowMs());
+        const limitMs = Math.min(leftMs + 1_000, isCopy ? copyMs : Infinity);
         // A replica without a leader must say so before the call ends.
         const serverMs = Math.min(60_000, Math.floor(Math.min(leftMs, timeoutMs) * 0.75));
         what.headers['lockservice-timeout-ms'] = String(Math.max(1, serverMs));
-        const attempt = new Attempt(replica);
         this.#open.add(attempt);
         COUNT.attempts++;
         const end = (/** @type {Reply | Error} */ outcome) => {
             this.#outcomes.push([attempt, outcome]);
             this.#woken.abort(attempt);
         };
-        replica.send(attempt, what, body, limitMs).then(end, (cause) => {
+        replica.send(attempt, what, limitMs).then(end, (cause) => {
             end(new Error(`${replica.address.origin}: ${cause.message || cause.code}`, { cause }));
         });
     }
@@ -181,21 +157,25 @@ class Call {
             // That an attempt has run out of time tells less than any other failure.
             if (!attempt.isTimedOut) this.#last = outcome;
             this.#mayBeDone ||= this.#isWrite && attempt.isSent;
-            return this.#retry(attempt.replica, 0, attempt.isRejected);
+            // A timeout is no news, so it changes no plan.
+            if (attempt.isTimedOut && this.#open.size > 0) return undefined;
+            return this.#retry(attempt, 0, attempt.isRejected);
         }
         const { status, headers, json } = outcome;
         const refusal = status >= 400 ? new LockServiceError(json.code, json.detail, { problem: json }) : undefined;
         this.#last = refusal;
         if (status === 401) {
             this.#mayBeDone ||= this.#isWrite && 'lockservice-outcome' in headers;
-            return this.#retry(attempt.replica, 0, true);
+            return this.#retry(attempt, 0, true);
         } else if (hasCode(refusal, 'overloaded', 'rate-limited')) {
-            return this.#retry(attempt.replica, 1_000 * Number(headers['retry-after'] ?? 0));
+            return this.#retry(attempt, 1_000 * Number(headers['retry-after'] ?? 0));
         } else if (status >= 500 && status !== 507) {
             this.#mayBeDone ||= this.#isWrite;
-            return this.#retry(attempt.replica, 0);
+            return this.#retry(attempt, 0);
         }
-        this.#cell.served(attempt.replica, this.#nowMs(), attempt.elapsed() - this.#options.waitMs);
+        this.#hedging.answered(attempt);
+        this.#cell.served(attempt);
+        this.#options.onAnswer?.(attempt.elapsed);
         if (this.#isWrite) this.#cell.sinceWriteMs = stopwatch();
         if (!refusal || !this.#isWrite || !OF_ONE_ATTEMPT.test(`${status} ${refusal.code}`)) return refusal ?? outcome;
         this.#refusal = refusal;
@@ -205,23 +185,23 @@ class Call {
     /** The open attempts get a moment more, because they may settle the outcome. @returns {undefined} */
     #stop() {
         this.#asks = false;
-        this.#deadlineMs = Math.min(this.#deadlineMs, this.#nowMs() + this.#againMs);
+        this.#deadlineMs = Math.min(this.#deadlineMs, this.#nowMs() + this.#pace.momentMs());
     }
 
-    /** @param {Replica} failed @param {number} pauseMs @returns {undefined} */
+    /** @param {Attempt} failed @param {number} pauseMs @returns {undefined} */
     #retry(failed, pauseMs, isRejected = false) {
-        this.#cell.failed(failed);
-        this.#notBeforeMs.delete(failed);
-        const rounds = ++this.#failures - this.#order.length;
+        this.#cell.failed(failed.replica);
+        this.#hedging.failed(failed);
+        const rounds = ++this.#failures - this.#hedging.order.length;
         if (rounds >= 0) {
             // Credentials that have worked may be renewed in a moment. Others are wrong.
             if (isRejected && !this.#cell.wasAccepted) this.#stop();
             pauseMs = Math.max(pauseMs, this.#cell.own.pauseMs(backoffMs(rounds)));
         }
         const leftMs = this.#deadlineMs - this.#nowMs();
-        const { isKeepAlive, timeoutMs } = this.#options;
+        const { isKeepAlive, isPoll, waitMs, timeoutMs } = this.#options;
         this.#dueMs = this.#nowMs() + Math.min(pauseMs, isKeepAlive ? timeoutMs / 24 : leftMs / 2);
-        this.#asks &&= leftMs >= 50;
+        this.#asks &&= leftMs >= 50 && !(isPoll && waitMs > 0);
     }
 
     #failure() {

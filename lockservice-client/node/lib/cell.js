@@ -1,6 +1,7 @@
 'use strict';
 // The cell, as the rest of the client sees it.
 
+const { Budget } = require('./budget.js');
 const { Call } = require('./call.js');
 const { anyOf, sharedController, stopwatch } = require('./clock.js');
 const { discover, keepReturning } = require('./discovery.js');
@@ -12,10 +13,11 @@ const { Turns } = require('./turns.js');
 /**
  * @typedef {object} Timing
  * @property {number} [timeoutMs]
- * @property {boolean} [isPoll] It has one attempt, and ends when that is late. Its caller then asks without a wait.
- * @property {Replica} [at] The replica that a poll asks in place of the current one.
+ * @property {boolean} [isPoll] The call adds its waitMs, and a hedge of it does not wait. If it fails before that, its caller pauses.
+ * @property {Replica} [at] The replica for a trial, which has one attempt and ends when that is late.
  * @property {boolean} [isKeepAlive]
- * @property {boolean} [isUrgent] The last keep-alive was late.
+ * @property {number} [ack] The last event that a keep-alive confirms.
+ * @property {(elapsed: () => number) => void} [onAnswer] Gets the time since the start of the attempt that has the answer.
  * @property {boolean} [isBackground] It does not keep the program running.
  * @property {boolean} [isRelease] It goes on when a close has ended all other calls.
  * @property {(() => number) | undefined} [leftMs] The time until it must ask again. If none is left, its wait gives up.
@@ -56,7 +58,8 @@ class Cell {
     keepAlives = new Turns();
     /** Where a call begins. */
     current;
-    /** How long the last answer took. */
+    budget = new Budget();
+    /** How long answers have lately taken. */
     roundTripMs = 0;
     sinceWriteMs = stopwatch();
     wasAccepted = false;
@@ -110,13 +113,16 @@ class Cell {
 
     /**
      * The client stays with a replica that answers other calls, because a move costs connections.
-     * @param {Replica} by @param {number} callMs @param {number} roundTripMs negative if a change has ended a wait
+     * @param {import('./attempt.js').Attempt} attempt
      */
-    served(by, callMs, roundTripMs) {
+    served({ replica, elapsed, waitMs }) {
         if (!this.wasAccepted) (this.settings.discoverReplicas ? discover : keepReturning)(this, this.#owner);
         this.wasAccepted = true;
-        if (this.current.silenceMs() >= callMs) this.current = by;
-        if (roundTripMs >= 0) this.roundTripMs = roundTripMs;
+        if (this.current.silenceMs() >= elapsed()) this.current = replica;
+        this.budget.add();
+        // A wait that a change has ended says nothing about the line.
+        const tookMs = elapsed() - waitMs;
+        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
     }
 
     /** @param {Replica} at */
@@ -141,8 +147,6 @@ class Cell {
         }
         if (body !== undefined && !(body instanceof Uint8Array)) headers['content-type'] = 'application/json';
         const bytes = Buffer.from(body instanceof Uint8Array ? body : (JSON.stringify(body) ?? ''));
-        // Node gives the body of a DELETE no length by itself.
-        if (bytes.length > 0) headers['content-length'] = String(bytes.length);
         return { headers, body: bytes };
     }
 

@@ -32,7 +32,7 @@ async function* changes(sessions, { name, path }, given, read) {
                 }
                 if (query) failures = 0;
                 if (!query || page.json.events?.length !== 0) current = [await read(page, signal)];
-                query = `&since=${page.json.revision}&waitMs=${POLL_MS}`;
+                query = `&since=${page.json.revision}`;
                 data = page.headers['lockservice-data'];
             } catch (error) {
                 if (signal.aborted) return;

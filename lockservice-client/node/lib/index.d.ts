@@ -25,6 +25,8 @@ export interface ClientOptions {
     timeoutMs?: number | undefined;
     /** With `false`, the client uses only the given addresses, such as that of a proxy: the first that serves. */
     discoverReplicas?: boolean | undefined;
+    /** With `false`, all requests go by plain HTTP instead of over one WebSocket. Each waiting one then takes a connection. */
+    channel?: boolean | undefined;
     /** Gets the failures that no call reports, and each gain and end of a leadership; by default `console.warn`. */
     log?: ((message: string) => void) | undefined;
 }

@@ -2,6 +2,7 @@
 // The addresses that a client may use: the given ones, and listed ones at which its own cell has answered.
 
 const { isIPv6 } = require('node:net');
+const { prepare, wayTo } = require('./names.js');
 const { CELL_ID, Replica } = require('./replica.js');
 
 const CHECK_MS = 5_000;
@@ -22,17 +23,22 @@ class Members {
         this.usable = settings.addresses.map((each) => new Replica(each, settings, own));
     }
 
+    /** Whether the cell names this address, which is then that of one replica. @param {Replica} replica */
+    lists(replica) {
+        return this.#listed.has(replica.address.origin);
+    }
+
     /** The order in which a call asks. Addresses that the cell does not list may be gone, so they come last. @param {Replica} first */
     from(first) {
         const start = Math.max(0, this.usable.indexOf(first));
-        const rank = (/** @type {Replica} */ each) => Number(each !== first && !this.#listed.has(each.address.origin));
+        const rank = (/** @type {Replica} */ each) => Number(each !== first && !this.lists(each));
         return [...this.usable.slice(start), ...this.usable.slice(0, start)].sort((a, b) => rank(a) - rank(b));
     }
 
     /** The given addresses before the current one. One voter is as good as another. @param {Replica} current */
     *preferredTo(current) {
         for (const each of this.usable.slice(0, this.#settings.addresses.length)) {
-            if (each === current || [each, current].every(({ address }) => this.#listed.has(address.origin))) return;
+            if (each === current || (this.lists(each) && this.lists(current))) return;
             yield each;
         }
     }
@@ -42,8 +48,8 @@ class Members {
         const given = this.#settings.addresses;
         const hosts = replicas.map(({ host, http }) => `${isIPv6(host) ? `[${host}]` : host}:${http}`);
         this.#listed = new Set(hosts.map((each) => new URL(`${given[0].protocol}//${each}`).origin));
-        const gone = this.usable.slice(given.length).filter((each) => !this.#listed.has(each.address.origin));
-        gone.forEach((each) => each.closeIdle());
+        const gone = this.usable.slice(given.length).filter((each) => !this.lists(each));
+        this.#listed.forEach((each) => prepare(new URL(each)));
         this.#use(this.usable.filter((each) => !gone.includes(each)));
     }
 
@@ -57,7 +63,7 @@ class Members {
     #check(origin) {
         const settings = this.#settings;
         const http = settings.isTls ? require('node:https') : require('node:http');
-        const options = { agent: false, autoSelectFamily: true, ...(settings.isTls && { ca: settings.tls().ca }) };
+        const options = { agent: false, ...wayTo(new URL(origin)), ...(settings.isTls && { ca: settings.tls().ca }) };
         const request = http.get(`${origin}/health/live`, options, ({ statusCode, headers }) => {
             if (statusCode === 200 && headers[CELL_ID] === this.#own.id && this.#listed.has(origin)) {
                 this.#use([...this.usable, new Replica(new URL(origin), settings, this.#own)]);

@@ -1,11 +1,15 @@
 'use strict';
-// The connections to one replica, and single attempts on them.
+// The connections to one address, and single attempts on them. The address may be a proxy with several replicas behind it.
 
+const { suitsChannel } = require('./channel.js');
+const { Channels, SPACING_MS } = require('./channels.js');
 const { stopwatch } = require('./clock.js');
+const { Pool } = require('./pool.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
 
 const CELL_ID = 'lockservice-cell-id';
+const LONGEST_SPACING_MS = 10_000;
 
 /** A proxy may answer by itself, replace the body of an error, or pass on half of a reply. @param {Reply} reply */
 function parsed(reply) {
@@ -16,113 +20,99 @@ function parsed(reply) {
     } catch {
         // It is not the JSON of a replica.
     }
-    throw new Error(`status ${reply.status} came from something else than a replica; check http or https`);
-}
-
-/** What a call knows about one of its attempts. */
-class Attempt {
-    elapsed = stopwatch();
-    isSent = false;
-    isTimedOut = false;
-    /** Whether the replica's certificate was refused. */
-    isRejected = false;
-    /** The time since the last part of the reply. */
-    sinceProgress = () => Infinity;
-    /** @type {import('node:http').ClientRequest | undefined} */
-    request;
-
-    /** @param {Replica} replica */
-    constructor(replica) {
-        this.replica = replica;
-    }
-
-    /** One that has a connection ends by itself, unless `isForced`, because cancelling it destroys the connection. */
-    withdraw(isForced = false) {
-        if (isForced || (this.request?.socket?.connecting ?? true)) this.request?.destroy(new Error('withdrawn'));
-    }
+    const advice = reply.status >= 500 ? 'check that the proxy reaches the cell' : 'check http or https';
+    throw new Error(`status ${reply.status} came from something else than a replica; ${advice}`);
 }
 
 class Replica {
-    #settings;
     #own;
-    #http;
-    #agent;
-    /** The time since it has answered anything. */
-    silenceMs = stopwatch();
+    #pool;
+    #channels;
+    /** The first replacement of a connection since it has served a call, and the last. */
+    #firstReplacedMs = 0;
+    #lastReplacedMs = -Infinity;
+    /** The time since it has served a call, and since a hedge was served in its place. */
+    silenceMs = () => Infinity;
+    sinceOvertakenMs = () => Infinity;
+    /** Whether it has got a hedge, and has served nothing since. */
+    isHedged = false;
+    /** Its place in this client's own order of equally near voters. */
+    rank = Math.random();
 
     /** @param {URL} address @param {import('./settings.js').Settings} settings @param {import('./own-cell.js').OwnCell} own */
     constructor(address, settings, own) {
         this.address = address;
-        this.#settings = settings;
         this.#own = own;
-        this.#http = settings.isTls ? require('node:https') : require('node:http');
-        this.#agent = new this.#http.Agent({ keepAlive: true, timeout: 30_000 });
+        this.#pool = new Pool(address, settings);
+        this.#channels = settings.channel ? new Channels(settings, this.#pool) : undefined;
     }
 
     /** Also ends the attempts that have outlasted their calls. */
     close() {
-        this.#agent.destroy();
+        this.#channels?.close();
+        this.#pool.close();
     }
 
-    closeIdle() {
-        Object.values(this.#agent.freeSockets).forEach((idle) => idle?.forEach((each) => each.destroy()));
+    overtake() {
+        this.sinceOvertakenMs = stopwatch();
     }
 
     /**
-     * The answer of another cell is like none. An attempt never keeps the program running: its call does that.
-     * @param {Attempt} attempt @param {import('node:http').RequestOptions} what @param {Buffer} body @param {number} limitMs
+     * Lets further attempts use another connection. It does so ever more rarely, because a fleet must not keep a cell
+     * without a leader busy with handshakes.
+     * @param {import('./channel.js').Channel | undefined} silent @param {number} addresses
      */
-    async send(attempt, what, body, limitMs) {
-        const reply = parsed(await this.#exchange(attempt, what, body, limitMs));
-        this.silenceMs = stopwatch();
+    replace(silent, addresses) {
+        const nowMs = performance.now();
+        this.#firstReplacedMs ||= nowMs;
+        const spacingMs = addresses * Math.max(SPACING_MS, (this.#lastReplacedMs - this.#firstReplacedMs) / 4);
+        if (nowMs - this.#lastReplacedMs < Math.min(spacingMs, LONGEST_SPACING_MS)) return;
+        this.#lastReplacedMs = nowMs;
+        this.#pool.turn++;
+        this.#pool.closeIdle();
+        this.#channels?.replace(silent);
+    }
+
+    /**
+     * The answer of another cell is like none.
+     * @param {import('./attempt.js').Attempt} attempt @param {import('./channel.js').Request} request @param {number} limitMs
+     */
+    async send(attempt, request, limitMs) {
+        const timer = setTimeout(() => {
+            attempt.isTimedOut = true;
+            attempt.withdraw(true);
+        }, limitMs).unref();
+        if (this.#own.id) request.headers[CELL_ID] ??= this.#own.id;
+        const reply = parsed(await this.#exchange(attempt, request).finally(() => clearTimeout(timer)));
+        attempt.code = reply.status >= 400 ? reply.json.code : '';
         const named = String(reply.headers[CELL_ID] ?? '');
-        const refusesId = reply.status === 421 && reply.json.code === 'wrong-cell-id';
-        if (this.#own.accepts(this.address, named, reply.status, refusesId)) return reply;
+        const refusesId = attempt.code === 'wrong-cell-id';
+        const isOwn = this.#own.accepts(this.address, named, reply.status, refusesId);
+        // A new connection may lead to the own cell, and it has the renewed credentials.
+        if (!isOwn || reply.status === 401) attempt.channel?.retire();
+        else if (reply.status < 500) this.#served(attempt);
+        if (isOwn) return reply;
         // An attempt from before the client knew an id has run there.
         attempt.isSent = !refusesId;
         throw new Error(refusesId ? `${reply.json.detail} (wrong-cell-id)` : `the other cell ${named} has answered`);
     }
 
-    /** @type {Replica['send']} */
-    #exchange(attempt, what, body, limitMs) {
-        const { isTls } = this.#settings;
+    /** @param {import('./attempt.js').Attempt} attempt */
+    #served(attempt) {
+        this.silenceMs = stopwatch();
+        this.isHedged = false;
+        this.#firstReplacedMs = 0;
+        this.#channels?.confirm(attempt.channel);
+    }
+
+    /** @param {import('./attempt.js').Attempt} attempt @param {import('./channel.js').Request} request @returns {Promise<Reply>} */
+    #exchange(attempt, request) {
         return new Promise((resolve, reject) => {
-            const token = this.#settings.token();
-            // Node 18 would try only the first address of a name, which for localhost is often the wrong one.
-            const connection = { agent: this.#agent, autoSelectFamily: true, ...(isTls && this.#settings.tls()) };
-            const where = { host: this.address.hostname.replace(/[[\]]/g, ''), port: this.address.port };
-            const request = (attempt.request = this.#http.request({ ...where, ...what, ...connection }));
-            if (token) request.setHeader('authorization', `Bearer ${token}`);
-            if (this.#own.id && !request.hasHeader(CELL_ID)) request.setHeader(CELL_ID, this.#own.id);
-            const timer = setTimeout(() => {
-                attempt.isTimedOut = true;
-                attempt.withdraw(true);
-            }, limitMs).unref();
-            request.on('socket', (socket) => {
-                socket.unref();
-                if (socket.connecting) socket.once(isTls ? 'secureConnect' : 'connect', () => (attempt.isSent = true));
-                else attempt.isSent = true;
-            });
-            request.on('close', () => clearTimeout(timer));
-            request.on('error', (error) => {
-                attempt.isRejected = Boolean(request.socket && Reflect.get(request.socket, 'authorizationError'));
-                // The idle ones are probably broken too, and each would cost an attempt.
-                if (attempt.isSent && 'code' in error) this.closeIdle();
-                reject(error);
-            });
-            request.on('response', (reply) => {
-                /** @type {Buffer[]} */
-                const parts = [];
-                const { statusCode: status = 0, headers } = reply;
-                reply.on('error', reject).on('data', (part) => {
-                    parts.push(part);
-                    attempt.sinceProgress = stopwatch();
-                });
-                reply.on('end', () => resolve({ status, headers, body: Buffer.concat(parts), json: undefined }));
-            });
-            request.end(body);
+            const exchange = { attempt, request, resolve, reject, byHttp: () => this.#pool.send(exchange) };
+            if (this.#channels && suitsChannel(request)) this.#channels.send(exchange);
+            else exchange.byHttp();
         });
     }
 }
 
-module.exports = { Attempt, CELL_ID, Replica };
+module.exports = { CELL_ID, Replica };

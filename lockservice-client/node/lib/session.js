@@ -12,7 +12,7 @@ const DRIFT = 0.16;
 /** Shorter than the timeouts of common proxies. */
 const LONGEST_WAIT_MS = 20_000;
 
-/** Each keep-alive that waits at the cell takes a connection. Further sessions wait here, unless they are in a queue. */
+/** Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue. */
 const MOST_WAITING = 64;
 
 /** A timer does not count the time of a suspension, so a session looks at the clocks this often. */
@@ -138,21 +138,22 @@ class Session {
         const cell = this.#cell;
         const { leaseMs, log } = cell.settings;
         const options = { timeoutMs: leaseMs, isKeepAlive: true, isBackground: true, signal: this.ended };
-        for (let ack = 0, failures = 0, isUrgent = false; !this.ended.aborted && !cell.refusing.aborted;) {
+        for (let ack = 0, failures = 0; !this.ended.aborted && !cell.refusing.aborted;) {
             const spareMs = this.#spareMs();
             let waitMs = spareMs > 0 && failures === 0 ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
             if (waitMs > 0 && cell.waiting >= MOST_WAITING && !this.#queued.signal.aborted) {
                 await pause(Math.min(waitMs, spareMs), [this.ended, this.#queued.signal], true);
                 waitMs = 0;
             }
-            const timing = { waitMs, isPoll: waitMs > 0, isUrgent };
+            const timing = { ack, waitMs, isPoll: waitMs > 0 };
             let elapsed = stopwatch();
             const send = () => {
                 elapsed = stopwatch();
                 return cell.request('POST', `/v1/sessions/${this.id}/keepalive`, {
                     ...options,
                     ...timing,
-                    body: { ack, waitMs },
+                    headers: { 'content-type': 'application/json' },
+                    onAnswer: (ofAttempt) => (elapsed = ofAttempt),
                 });
             };
             /** @type {{waitedMs?: number, remainingMs: number, events: {seq: number, type: string}[]}} */
@@ -165,7 +166,7 @@ class Session {
                 if (cell.refusing.aborted) return;
                 if (hasCode(error, 'session-expired')) this.lose('the cell has ended the session');
                 failures++;
-                isUrgent = elapsed() >= waitMs || this.#spareMs() <= 0;
+                const isUrgent = elapsed() >= waitMs || this.#spareMs() <= 0;
                 if (!isUrgent) await pause(spreadMs(this.#spareMs()), [this.ended, this.#queued.signal], true);
                 if (timing.isPoll || this.ended.aborted) continue;
                 if (failures <= 2) log(`session ${this.id} is not renewed yet: ${error}`);
@@ -175,7 +176,6 @@ class Session {
                 cell.waiting -= counted;
             }
             failures = 0;
-            isUrgent = false;
             for (const { seq, type } of kept.events) {
                 ack = seq;
                 this.wasGranted ||= type === 'lock-acquired';

@@ -77,6 +77,7 @@ class Settings {
             throw new RangeError('leaseMs must be a whole number from 1,000 to 86,400,000, and timeoutMs more than 0');
         }
         this.discoverReplicas = options.discoverReplicas ?? true;
+        this.channel = options.channel ?? true;
         this.log = options.log ?? ((/** @type {string} */ message) => console.warn(`lockservice: ${message}`));
         this.#authority = options.authority || variable('AUTHORITY');
         this.#certificate = options.certificate || variable('CERTIFICATE');
@@ -117,6 +118,11 @@ class Settings {
             // The file may be missing or empty while somebody replaces it.
         }
         return this.#token;
+    }
+
+    /** A text that changes with the token and the certificate. */
+    credentials() {
+        return `${this.token()} ${this.isTls && this.#certificate && this.tls().cert}`;
     }
 
     tls() {

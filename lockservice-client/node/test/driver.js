@@ -12,6 +12,7 @@ const client = new Client({
     leaseMs: Number(process.argv[2]),
     timeoutMs: Number(process.argv[3]),
     discoverReplicas: process.env.DRIVER_DISCOVERS === '1',
+    channel: process.env.DRIVER_HTTP !== '1',
 });
 const ended = new AbortController();
 const { signal } = ended;

@@ -1,0 +1,160 @@
+'use strict';
+// Opens the channel to one address when an attempt needs it, and replaces it when it is silent.
+
+const { Channel } = require('./channel.js');
+const { stopwatch } = require('./clock.js');
+const { upgrade } = require('./websocket.js');
+
+/** @typedef {import('./channel.js').Exchange} Exchange */
+/** @typedef {{request: import('node:http').ClientRequest, elapsed(): number, timer: NodeJS.Timeout, socket?: import('node:net').Socket}} Opening */
+
+/** For so long, plain HTTP carries the requests after an upgrade was refused, or has only failed. */
+const AFTER_REFUSAL_MS = 60_000;
+const AFTER_FAILURE_MS = 1_000;
+
+/** The replica's first message follows the upgrade at once, unless a proxy swallows it. */
+const HELLO_MS = 3_000;
+
+/** The shortest time between two connections that take the place of a silent one. */
+const SPACING_MS = 400;
+
+/** @param {Opening} opening */
+const isConnected = ({ request }) => request.socket?.connecting === false;
+
+class Channels {
+    #settings;
+    #pool;
+    /** @type {Channel | undefined} */
+    #current;
+    /** Also the retired ones that still have requests. @type {Set<Channel>} */
+    #all = new Set();
+    /** The first that opens wins, and ends the others. @type {Opening[]} */
+    #race = [];
+    /** @type {Set<Exchange>} */
+    #waiting = new Set();
+    #httpUntilMs = 0;
+
+    /** @param {import('./settings.js').Settings} settings @param {import('./pool.js').Pool} pool */
+    constructor(settings, pool) {
+        this.#settings = settings;
+        this.#pool = pool;
+    }
+
+    #usable() {
+        return this.#current?.isRetired ? undefined : this.#current;
+    }
+
+    /** @param {Exchange} exchange */
+    send(exchange) {
+        if (this.#current && this.#current.credentials !== this.#settings.credentials()) this.#current.retire();
+        const newest = this.#race.at(-1);
+        if (!newest) {
+            if (!this.#usable() && performance.now() >= this.#httpUntilMs) this.#open();
+        } else if (!isConnected(newest) && newest.elapsed() >= SPACING_MS) {
+            // A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
+            this.#open();
+        }
+        if (this.#race.length === 0 || (this.#usable() && !exchange.attempt.isInDoubt)) return this.#pass(exchange);
+        this.#waiting.add(exchange);
+        exchange.attempt.withdraw = () => {
+            this.#waiting.delete(exchange);
+            exchange.reject(new Error('withdrawn'));
+            // A connection that is being made keeps the program running.
+            if (this.#waiting.size === 0)
+                this.#race.filter((each) => !isConnected(each)).forEach((each) => this.#drop(each));
+        };
+    }
+
+    /** @param {Exchange} exchange */
+    #pass(exchange) {
+        const channel = this.#usable();
+        if (channel) channel.send(exchange);
+        else exchange.byHttp();
+    }
+
+    /** Opens another connection, unless the silent channel has a successor already. @param {Channel | undefined} silent */
+    replace(silent) {
+        if (this.#race.length > 0 || (silent && silent === this.#current)) this.#open();
+    }
+
+    /** Keeps a channel that has served a call, because it was only busy. @param {Channel | undefined} served */
+    confirm(served) {
+        if (served && served === this.#usable()) this.#endRace();
+    }
+
+    close() {
+        this.#endRace(new Error('the client is closed'));
+        this.#all.forEach((each) => each.close());
+    }
+
+    /** @param {Opening} opening */
+    #drop(opening, hasWon = false) {
+        this.#race = this.#race.filter((each) => each !== opening);
+        clearTimeout(opening.timer);
+        if (!hasWon) (opening.socket ?? opening.request).destroy();
+    }
+
+    /** @param {Error} [error] */
+    #endRace(error, isRejected = false) {
+        this.#race.forEach((each) => this.#drop(each));
+        for (const exchange of this.#waiting) {
+            this.#waiting.delete(exchange);
+            exchange.attempt.isRejected = isRejected;
+            if (error) exchange.reject(error);
+            else this.#pass(exchange);
+        }
+    }
+
+    /** @param {Opening} opening @param {Error | number} outcome for how long to use plain HTTP, or an error that would also stop that */
+    #failed(opening, outcome, isRejected = false) {
+        if (!this.#race.includes(opening)) return;
+        if (opening !== this.#race.at(-1)) return this.#drop(opening);
+        if (typeof outcome !== 'number') return this.#endRace(outcome, isRejected);
+        this.#httpUntilMs = performance.now() + outcome;
+        this.#endRace();
+    }
+
+    #open() {
+        const { timeoutMs } = this.#settings;
+        const [credentials, { headers, proof }] = [this.#settings.credentials(), upgrade()];
+        const line = { isSent: false, isRejected: false };
+        const request = this.#pool.begin({ path: '/v1/channel', headers }, line);
+        const fail = (/** @type {Error | number} */ outcome) => this.#failed(opening, outcome, line.isRejected);
+        const limitMs = Math.max(10_000, Math.min(timeoutMs, 60_000));
+        const timer = setTimeout(() => fail(new Error(`no connection within ${limitMs} ms`)), limitMs).unref();
+        /** @type {Opening} */
+        const opening = { request, timer, elapsed: stopwatch() };
+        this.#race.push(opening);
+        // Plain HTTP gets the same failure with its explanation, or gets past a proxy that breaks upgrades.
+        request.on('error', (error) => fail(line.isSent ? AFTER_FAILURE_MS : error));
+        request.on('response', ({ statusCode: status = 0 }) => {
+            fail(status >= 500 || status === 401 || status === 429 ? AFTER_FAILURE_MS : AFTER_REFUSAL_MS);
+        });
+        request.on('upgrade', (reply, socket, head) => {
+            opening.socket = socket.setTimeout(0).setNoDelay();
+            socket.unshift(head);
+            const channel = new Channel(socket, credentials, timeoutMs);
+            this.#all.add(channel);
+            socket.on('close', () => {
+                this.#all.delete(channel);
+                fail(AFTER_FAILURE_MS);
+            });
+            clearTimeout(timer);
+            opening.timer = setTimeout(fail, HELLO_MS, AFTER_REFUSAL_MS).unref();
+            channel.onHello = () => this.#opened(opening, channel);
+            if (reply.headers['sec-websocket-accept'] !== proof) fail(AFTER_REFUSAL_MS);
+        });
+        request.end();
+    }
+
+    /** @param {Opening} opening @param {Channel} channel */
+    #opened(opening, channel) {
+        if (!this.#race.includes(opening)) return;
+        this.#drop(opening, true);
+        this.#current?.retire();
+        this.#current = channel;
+        this.#endRace();
+    }
+}
+
+module.exports = { Channels, SPACING_MS };

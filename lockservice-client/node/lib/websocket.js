@@ -1,0 +1,73 @@
+'use strict';
+// The text messages of a channel, by RFC 6455. Node 18 has no WebSocket, and that of later versions takes no certificate.
+
+const { createHash, randomBytes } = require('node:crypto');
+
+const ACCEPT_SUFFIX = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
+const [TEXT, CLOSE, PING, PONG] = [1, 8, 9, 10];
+const [FINAL_BIT, MASK_BIT, LONG_LENGTH] = [0x80, 0x80, 126];
+
+const LARGEST_MESSAGE = 32_768;
+const NO_CHANNEL = 'the other side does not follow the protocol; check the proxy, or set channel: false';
+
+/** The headers that ask for a channel, and the proof with which the other side agrees. */
+function upgrade() {
+    const key = randomBytes(16).toString('base64');
+    const headers = {
+        connection: 'Upgrade',
+        upgrade: 'websocket',
+        'sec-websocket-version': '13',
+        'sec-websocket-protocol': 'lockservice.v1',
+        'sec-websocket-key': key,
+    };
+    return { headers, proof: createHash('sha1').update(`${key}${ACCEPT_SUFFIX}`).digest('base64') };
+}
+
+class Frames {
+    #socket;
+    #unread = Buffer.alloc(0);
+    #message = Buffer.alloc(0);
+
+    /** @param {import('node:net').Socket} socket */
+    constructor(socket) {
+        this.#socket = socket;
+    }
+
+    /** @param {Buffer} payload */
+    send(payload, kind = TEXT) {
+        const [{ length }, mask] = [payload, randomBytes(4)];
+        const size = length < LONG_LENGTH ? [MASK_BIT | length] : [MASK_BIT | LONG_LENGTH, length >> 8, length & 0xff];
+        const masked = payload.map((each, i) => each ^ mask[i % 4]);
+        this.#socket.write(Buffer.concat([Buffer.from([FINAL_BIT | kind, ...size]), mask, masked]));
+    }
+
+    /** Whether a message has come in part. */
+    isInMessage() {
+        return this.#unread.length + this.#message.length > 0;
+    }
+
+    /** Yields the messages that these bytes complete, and answers pings. Throws at the end. @param {Buffer} bytes */
+    *read(bytes) {
+        this.#unread = Buffer.concat([this.#unread, bytes]);
+        while (this.#unread.length >= 2) {
+            const [first, length] = this.#unread;
+            if (length > LONG_LENGTH || this.#message.length > LARGEST_MESSAGE) throw new Error(NO_CHANNEL);
+            const start = length < LONG_LENGTH ? 2 : 4;
+            if (this.#unread.length < start) return;
+            const end = start + (length < LONG_LENGTH ? length : this.#unread.readUInt16BE(2));
+            if (this.#unread.length < end) return;
+            const [kind, payload] = [first & ~FINAL_BIT, this.#unread.subarray(start, end)];
+            this.#unread = this.#unread.subarray(end);
+            if (kind === CLOSE) throw new Error(JSON.stringify(payload.subarray(2).toString()));
+            if (kind === PING) this.send(payload, PONG);
+            if (kind > CLOSE) continue;
+            this.#message = Buffer.concat([this.#message, payload]);
+            if (first & FINAL_BIT) {
+                yield this.#message;
+                this.#message = Buffer.alloc(0);
+            }
+        }
+    }
+}
+
+module.exports = { Frames, LARGEST_MESSAGE, upgrade };
