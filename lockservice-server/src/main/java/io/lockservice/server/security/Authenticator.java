@@ -256,7 +256,7 @@ public final class Authenticator {
     public boolean accept(Identity identity, long unixMs) {
         boolean isKnown = true;
         if (identity.credentials() == Credentials.TOKEN) {
-            isKnown = tokens != null && tokens.value().find(identity.checkedWith()) != null;
+            isKnown = tokens != null && tokens.value().stillHas(identity.checkedWith());
         } else if (identity.credentials() == Credentials.JWT) {
             isKnown = jwts != null && jwts.isCurrent(identity.checkedWith());
         } else if (identity.credentials() == Credentials.CERTIFICATE) {

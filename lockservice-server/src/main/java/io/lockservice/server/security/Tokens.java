@@ -5,14 +5,17 @@ import io.lockservice.text.SavedText;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The static tokens of a cell. Immutable. */
-record Tokens(List<StaticToken> all) {
+record Tokens(List<StaticToken> all, Set<String> hashes) {
     static Tokens parse(byte[] file) {
         // A file that was put together from several has their byte-order marks and their kinds of line ends.
         String text = SavedText.decode(file).replace("\ufeff", "").replaceAll("\r\n?", "\n");
-        return new Tokens(List.copyOf(StaticToken.parse(text)));
+        List<StaticToken> all = List.copyOf(StaticToken.parse(text));
+        return new Tokens(all, all.stream().map(StaticToken::hash).collect(Collectors.toUnmodifiableSet()));
     }
 
     /** The line for the token with this hash, or null. Takes the same time for each token. */
@@ -26,6 +29,14 @@ record Tokens(List<StaticToken> all) {
             }
         }
         return found;
+    }
+
+    /**
+     * Whether a token that {@link #find} has found is still listed. Each channel and each waiting request asks this every second. Its
+     * caller has the token already, so the time that this takes tells it nothing.
+     */
+    boolean stillHas(String hash) {
+        return hashes.contains(hash);
     }
 
     boolean hasOneFor(String principal) {
