@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GatewayTest {
     private static final int SELF = 1;
@@ -561,6 +562,23 @@ class GatewayTest {
         }
         assertEquals(302, answered.size());
         assertTrue(host.responses.isEmpty(), "none is refused");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SELF, 2})
+    void holdersGoFirstWhenNewSessionsHaveTakenAllCalls(int leader) {
+        host.leader = leader;
+        Gateway shared = new Gateway(SELF, INCARNATION, 200, WINDOW_BYTES, host, host);
+        long channel = 1;
+        for (int id = 1; id <= 200; id++) {
+            shared.acceptCall(
+                    id, by("fleet", new Request.OpenSession("s" + id, "", 10_000, Map.of())), channel, 5_000, 0, 0);
+        }
+        assertEquals(ProblemCode.OVERLOADED, host.problem(200));
+
+        shared.acceptCall(201, by("fleet", new Request.KeepAlive("holder", 0, 0)), channel, 5_000, 0, 0);
+        shared.acceptCall(202, by("fleet", new Request.CloseSession("holder", 0)), channel, 5_000, 0, 0);
+        assertEquals(Gateway.NEW_SESSIONS_IN_FLIGHT + 2, host.brought().size());
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class LoopThrottler {
     private record Waiting(LongConsumer work, long size, long sinceNanos) {}
 
     private final FairQueue<Waiting> waiting = new FairQueue<>();
+    private final FairQueue<Waiting> yielding = new FairQueue<>();
     private final long atOnce;
     private final long atMost;
     private final Executor nextIteration;
@@ -77,18 +78,27 @@ public final class LoopThrottler {
      * @return null if the work is done; else an action that drops it while it waits
      */
     public @Nullable Runnable add(Tenant tenant, long size, LongConsumer work) {
+        return add(waiting, tenant, size, work);
+    }
+
+    /** Same as {@link #add(Tenant, long, LongConsumer)}, for work that lets all other work pass. Each iteration still does one piece of it. */
+    public @Nullable Runnable addYielding(Tenant tenant, long size, LongConsumer work) {
+        return add(yielding, tenant, size, work);
+    }
+
+    private @Nullable Runnable add(FairQueue<Waiting> queue, Tenant tenant, long size, LongConsumer work) {
         if (!isPlanned && done < atOnce) {
             done += size;
             work.accept(0);
             return null;
         }
-        FairQueue<Waiting>.Turn turn = waiting.add(tenant, size, new Waiting(work, size, nanoClock.getAsLong()));
+        FairQueue<Waiting>.Turn turn = queue.add(tenant, size, new Waiting(work, size, nanoClock.getAsLong()));
         plan();
         return turn::leave;
     }
 
     private void plan() {
-        if (!isPlanned && !waiting.isEmpty()) {
+        if (!isPlanned && !(waiting.isEmpty() && yielding.isEmpty())) {
             isPlanned = true;
             plannedNanos = nanoClock.getAsLong();
             nextIteration.execute(this::goOn);
@@ -101,16 +111,24 @@ public final class LoopThrottler {
         done = 0;
         try {
             while (done < atOnce || (done < atMost && nanoClock.getAsLong() - untilNanos < 0)) {
-                Waiting next = waiting.next();
-                if (next == null) {
+                if (!doNext(waiting, now) && !doNext(yielding, now)) {
                     return;
                 }
-                done += next.size();
-                next.work().accept(now - next.sinceNanos());
             }
+            doNext(yielding, now);
         } finally {
             isPlanned = false;
             plan();
         }
+    }
+
+    /** Returns false if the queue is empty. */
+    private boolean doNext(FairQueue<Waiting> queue, long nowNanos) {
+        Waiting next = queue.next();
+        if (next != null) {
+            done += next.size();
+            next.work().accept(nowNanos - next.sinceNanos());
+        }
+        return next != null;
     }
 }

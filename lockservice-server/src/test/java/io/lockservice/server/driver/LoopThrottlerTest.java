@@ -51,4 +51,18 @@ final class LoopThrottlerTest {
         nextTurns.remove().run();
         assertEquals(AT_ONCE, handled.size());
     }
+
+    @Test
+    void yieldingWorkGoesLastButNeverStandsStill() {
+        add("holder", AT_ONCE);
+        for (int i = 0; i < 3; i++) {
+            turns.addYielding(Tenant.UNKNOWN, 1, waited -> handled.add("new"));
+        }
+        add("holder", AT_ONCE + 1);
+
+        nextTurns.remove().run();
+        nextTurns.remove().run();
+        assertEquals(List.of("new", "holder", "new", "new"), handled.subList(2 * AT_ONCE, handled.size()));
+        assertTrue(nextTurns.isEmpty());
+    }
 }

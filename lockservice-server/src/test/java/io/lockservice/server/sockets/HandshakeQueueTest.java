@@ -104,6 +104,20 @@ final class HandshakeQueueTest {
     }
 
     @Test
+    void aCrowdKeepsAShareOfAReplicaThatIsAlwaysBehind() throws InterruptedException {
+        addCrowd(() -> {
+            queue.handedOver();
+            loop.execute(() -> {
+                nanos.addAndGet(HandshakeQueue.BEHIND_NANOS + 1);
+                queue.takenOver();
+            });
+        });
+        for (int i = 0; i < 3 * HandshakeQueue.AT_ONCE; i++) {
+            assertEquals("step", done.take());
+        }
+    }
+
+    @Test
     void silentClientsDelayFurtherHandshakesOnlyForAMoment() throws Exception {
         loop.execute(() -> {
             var unused = loop.schedule(() -> done.add("moment"), 50, TimeUnit.MILLISECONDS);

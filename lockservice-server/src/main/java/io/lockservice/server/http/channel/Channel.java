@@ -10,6 +10,7 @@ import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.http.transport.RequestTransport;
+import io.lockservice.share.FairLimiter;
 import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -23,6 +24,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,9 @@ final class Channel implements WebSocketConnection.Listener {
 
     /** Nothing is read from a client while more of its requests wait for their turn. */
     private static final int MAX_IN_LINE = 2_000;
+
+    /** A channel leaves this much of {@code MemoryBudget.CONNECTION_BYTES} for its first requests. Only further ones need a shared limit. */
+    private static final int OWN_BYTES = 4 << 10;
 
     private static final Problem BEHIND = new Problem(
             ProblemCode.OVERLOADED,
@@ -71,6 +76,7 @@ final class Channel implements WebSocketConnection.Listener {
 
     private int keepAlives;
     private int inLine;
+    private long ownBytesLeft = OWN_BYTES;
     /** Bytes of received messages for which the client has not got credit yet. */
     private int takenBytes;
 
@@ -153,9 +159,7 @@ final class Channel implements WebSocketConnection.Listener {
         if (!isKeepAlive) {
             take(bytes);
         }
-        boolean full = !isKeepAlive
-                && (inFlight.size() - keepAlives >= settings.maxRequests()
-                        || replies.waitingBytes() > settings.maxWaitingBytes());
+        boolean full = !isKeepAlive && isFullFor(route);
         IncomingBody body = part.more() ? arrives(part) : null;
         Limit limit = isKeepAlive ? Limit.CHANNEL_KEEP_ALIVE_BYTES : Limit.CHANNEL_REQUEST_BYTES;
         ChannelRequest request = new ChannelRequest(
@@ -179,6 +183,25 @@ final class Channel implements WebSocketConnection.Listener {
         }
     }
 
+    /** A release has a reserve. It also passes while replies wait, because its own is as short as a refusal. */
+    private boolean isFullFor(Route route) {
+        int free = settings.maxRequests() - (inFlight.size() - keepAlives);
+        return route.is(Route.Trait.URGENT)
+                ? free + FairLimiter.reserveOf(settings.maxRequests()) <= 0
+                : free <= 0 || replies.waitingBytes() > settings.maxWaitingBytes();
+    }
+
+    /** Takes memory for a request from {@link #OWN_BYTES}. Returns false if too little is left. */
+    boolean takeOwnRoom(long bytes) {
+        boolean fits = bytes <= ownBytesLeft;
+        ownBytesLeft -= fits ? bytes : 0;
+        return fits;
+    }
+
+    void giveOwnRoom(long bytes) {
+        ownBytesLeft += bytes;
+    }
+
     /** See {@link io.lockservice.server.http.transport.RequestTransport#orderingKey}. */
     long orderingKey() {
         return orderingKey;
@@ -186,7 +209,10 @@ final class Channel implements WebSocketConnection.Listener {
 
     private void lineUp(ChannelRequest request) {
         countInLine(1);
-        Runnable drop = all.sessionTurns().add(caller.tenant(), 1, waitedNanos -> inTurn(request, waitedNanos));
+        LongConsumer work = waitedNanos -> inTurn(request, waitedNanos);
+        Runnable drop = request.isKeepAlive()
+                ? all.sessionTurns().add(caller.tenant(), 1, work)
+                : all.sessionTurns().addYielding(caller.tenant(), 1, work);
         if (drop != null) {
             request.whenGone(() -> {
                 drop.run();

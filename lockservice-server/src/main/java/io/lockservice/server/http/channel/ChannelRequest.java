@@ -28,6 +28,9 @@ final class ChannelRequest implements RequestTransport {
     private @Nullable Runnable gone;
     private boolean over;
 
+    /** What it has of the channel's own memory, instead of {@link #room}. */
+    private long ownBytes;
+
     /**
      * A request that has just arrived.
      *
@@ -73,11 +76,18 @@ final class ChannelRequest implements RequestTransport {
 
     /** Takes memory for the request, which came in a message of {@code messageBytes}. Returns false if there is none. */
     boolean takeRoom(int messageBytes) {
-        return room.take(OPEN_BYTES + 2L * messageBytes, route.is(Route.Trait.URGENT));
+        long bytes = OPEN_BYTES + 2L * messageBytes;
+        if (!isKeepAlive() && channel.takeOwnRoom(bytes)) {
+            ownBytes = bytes;
+            return true;
+        }
+        return room.take(bytes, route.is(Route.Trait.URGENT));
     }
 
     /** Gives back the memory of the request and of its body. */
     void giveRoom() {
+        channel.giveOwnRoom(ownBytes);
+        ownBytes = 0;
         room.giveAll();
         discardBody();
     }

@@ -20,7 +20,7 @@ public final class Route {
         URGENT,
         /** Bypasses the flow control of a channel. */
         KEEP_ALIVE,
-        /** On a channel it queues with the keep-alives, so that a replica takes no more sessions than it can keep alive. */
+        /** On a channel it queues behind the keep-alives, so that a replica takes no more sessions than it can keep alive. */
         OPENS_SESSION,
         /** The handler counts the request against the caller's rate, because only the body tells how much it is. */
         COUNTED_BY_BODY,

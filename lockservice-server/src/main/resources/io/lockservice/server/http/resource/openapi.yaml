@@ -1882,7 +1882,7 @@ paths:
         The replica returns credit in steps of at least an eighth of the window, but not while replies wait for your credit. A keep-alive
         is a `POST` to exactly `/v1/sessions/{session}/keepalive`, without a query. It does not count towards `maxRequests`, and has a
         separate budget of memory. If 4 MiB of replies wait for credit, new requests get `503 overloaded`. A further reply above 16 KiB
-        to any request but a `GET` then closes the channel.
+        to any request but a `GET` then closes the channel. A `DELETE` is still taken then, and may exceed `maxRequests` by an eighth.
 
 
         An invalid field gets `400`, and the channel stays open. The replica closes it with 1008 if a message is not a JSON object of at
