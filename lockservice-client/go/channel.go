@@ -1,6 +1,7 @@
 package lockservice
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -47,7 +48,7 @@ type message struct {
 	Path    string            `json:"path,omitempty"`
 	Status  int               `json:"status,omitempty"`
 	Headers map[string]string `json:"headers,omitempty"`
-	Body    json.RawMessage   `json:"body,omitempty"`
+	Body    []byte            `json:"-"`
 	Base64  []byte            `json:"base64,omitempty"`
 	More    bool              `json:"more,omitempty"`
 	Cancel  int64             `json:"cancel,omitempty"`
@@ -58,6 +59,15 @@ type message struct {
 func (m message) text() []byte {
 	text, _ := json.Marshal(m)
 	return text
+}
+
+// parse leaves the body, which is the last field, to the caller. Reading it twice would be the client's main cost.
+func parse(text []byte) (m message, err error) {
+	if head, body, hasBody := bytes.Cut(text, []byte(`,"body":`)); hasBody {
+		text, m.Body = append(head, '}'), bytes.TrimSuffix(body, []byte("}"))
+	}
+	err = json.Unmarshal(text, &m)
+	return m, err
 }
 
 // isCounted says whether flow control covers a request and its reply. Keep-alives have the odd ids, so this is known
@@ -190,7 +200,7 @@ func (c *channel) read() {
 	text, err := c.socket.read()
 	for ; err == nil; text, err = c.socket.read() {
 		var m message
-		if err = json.Unmarshal(text, &m); err != nil {
+		if m, err = parse(text); err != nil {
 			break
 		}
 		c.take(m, len(text))
@@ -203,7 +213,7 @@ func (c *channel) read() {
 	}
 }
 
-func (c *channel) take(m message, bytes int) {
+func (c *channel) take(m message, size int) {
 	if c.heard.stamp(); m.More {
 		c.socket.lastPart.stamp()
 	} else {
@@ -212,7 +222,7 @@ func (c *channel) take(m message, bytes int) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.sentBytes -= m.Credit; isCounted(m.ID) {
-		c.readBytes += bytes
+		c.readBytes += size
 	}
 	if c.readBytes >= c.limits.WindowBytes/8 {
 		c.socket.send(textFrame, message{Credit: c.readBytes}.text())

@@ -6,6 +6,7 @@ const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { setFlagsFromString } = require('node:v8');
 const { runInNewContext } = require('node:vm');
+const { COUNT } = require('../lib/call.js');
 const { Client, OutcomeUnknownError } = require('../lib/index.js');
 
 const client = new Client({
@@ -145,6 +146,7 @@ const commands = {
     },
     ephemeral: async (path) => void (await (await client.session()).request('PUT', path, { body: Buffer.alloc(0) })),
     get: async (path) => (await client.request('GET', path)).body.toString().trim(),
+    further: () => String(COUNT.attempts - COUNT.calls),
     heap() {
         setFlagsFromString('--expose-gc');
         runInNewContext('gc()');

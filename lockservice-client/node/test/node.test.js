@@ -2,7 +2,9 @@
 // What only this client has. The tests need a cell, which the variables of lockctl name.
 
 const assert = require('node:assert/strict');
+const dns = require('node:dns/promises');
 const { once } = require('node:events');
+const { createServer } = require('node:http');
 const { test } = require('node:test');
 const { Client } = require('../lib/index.js');
 
@@ -146,6 +148,17 @@ test('a blocked event loop does not pass for an outage', async () => {
     const waiting = connect().lock('/ls/local/node/stalled', { waitMs: 0 });
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000);
     await (await waiting).release();
+});
+
+test('a silent name server and a dead address stop no connection', async (t) => {
+    const headers = { 'lockservice-replica': '1', connection: 'close' };
+    const server = createServer((_, reply) => reply.writeHead(200, headers).end('here')).listen(0, '127.0.0.1');
+    await once(server.unref(), 'listening');
+    const answers = [['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }))];
+    t.mock.method(dns, 'lookup', async () => answers.pop() ?? new Promise(() => {}));
+    const client = new Client({ cell: `cell.invalid:${Object(server.address()).port}`, timeoutMs: 60_000 });
+    for (let i = 0; i < 2; i++) assert.equal(String((await client.request('GET', '/v1/whoami')).body), 'here');
+    await client.close();
 });
 
 test('bad settings fail at once and show no secret', async () => {

@@ -15,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import lockservice
+from lockservice._call import COUNT
 
 client = lockservice.Client(
     lease=int(sys.argv[1]) / 1000,
@@ -209,6 +210,9 @@ class Commands:
 
     def get(self, path: str) -> object:
         return client.request("GET", path).body.decode().strip()
+
+    def further(self) -> object:
+        return str(COUNT["attempts"] - COUNT["calls"])
 
     def heap(self) -> object:
         gc.collect()

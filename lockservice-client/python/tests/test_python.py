@@ -14,6 +14,7 @@ import time
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 from unittest.mock import patch
 
 import lockservice
@@ -298,6 +299,28 @@ class PythonTest(CellTest):
         while follower.is_alive():
             gc.collect()
             follower.join(0.1)
+
+    def test_a_silent_name_server_and_a_dead_address_stop_no_connection(self) -> None:
+        real, answers = socket.getaddrinfo, threading.Event()
+
+        def look_up(host: str, *others: Any, **named: Any) -> object:
+            if host != "cell.invalid":
+                return real(host, *others, **named)
+            answers.wait()
+            return [*real("127.0.0.2", *others, **named), *real("127.0.0.1", *others, **named)]
+
+        self.addCleanup(answers.set)
+        with socket.create_server(("127.0.0.1", 0)) as server, patch("socket.getaddrinfo", look_up):
+            server.settimeout(60)
+            for change in (answers.set, answers.clear):
+                change()
+                address = f"cell.invalid:{server.getsockname()[1]}"
+                with ThreadPoolExecutor(1) as threads, lockservice.Client(address, token=change.__name__) as client:
+                    threads.submit(client.read, self.name)
+                    upgrade = b""
+                    while f"Bearer {change.__name__}".encode() not in upgrade:
+                        with server.accept()[0] as line:
+                            upgrade = line.recv(4_096)
 
     def test_a_timeout_may_be_endless(self) -> None:
         with lockservice.Client(timeout=float("inf")) as client, client.lock(self.name, note="me"):

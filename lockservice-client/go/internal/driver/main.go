@@ -19,6 +19,7 @@ import (
 	"unsafe"
 
 	"lockservice.invalid/lockservice"
+	"lockservice.invalid/lockservice/internal/count"
 )
 
 var (
@@ -90,6 +91,8 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 		return "ok", cycle(ctx, name, second)
 	case "many":
 		return "ok", many(ctx, name, second)
+	case "further":
+		return count.Attempts.Load() - count.Calls.Load(), nil
 	case "heap":
 		var memory runtime.MemStats
 		runtime.GC()

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One address whose TCP connections go to several replicas in turn. Unlike a {@link Relay}, it carries channels. */
@@ -23,6 +25,7 @@ final class Balancer implements AutoCloseable {
     private final NetClient client = vertx.createNetClient();
     private final List<NetSocket> connections = new ArrayList<>();
     private final NetServer server;
+    private final Set<NetSocket> deaf = ConcurrentHashMap.newKeySet();
     private List<String> urls;
     private int accepted;
     private volatile long delayMs;
@@ -58,6 +61,11 @@ final class Balancer implements AutoCloseable {
     /** Drops all bytes until the next {@link #leadTo}. The connections stay open. */
     void silence() {
         isSilent = true;
+    }
+
+    /** The present connections get no more replies, and stay open. New ones work. */
+    synchronized void dropReplies() {
+        deaf.addAll(connections);
     }
 
     boolean hasResumedTls() {
@@ -98,7 +106,7 @@ final class Balancer implements AutoCloseable {
     }
 
     private void pass(Buffer bytes, NetSocket to) {
-        if (!isSilent) {
+        if (!isSilent && !deaf.contains(to)) {
             to.write(bytes);
         }
     }

@@ -41,12 +41,13 @@ import java.util.regex.Pattern;
  * watch NAME                     prints "seen CONTENT", or "seen -"
  * ephemeral PATH                 sends a PUT in a new session
  * get PATH                       the body
+ * further                        how many attempts were not the first of their call. Not in Java
  * heap                           the live bytes after a collection. Not in Java. Python needs PYTHONTRACEMALLOC=1
  * close                          shuts the client down
  * </pre>
  *
  * <p>The scenarios put their faults between a driver and the addresses that it is given. So a library learns other replicas only if the
- * variable DRIVER_DISCOVERS is 1.
+ * variable DRIVER_DISCOVERS is 1. If DRIVER_HTTP is 1, Python, Go and Node use no channel.
  *
  * <p>The driver of lockctl has only work, hold, stand, elect, register, follow, read, watch and close. It prints no result for hold, stand
  * and register.

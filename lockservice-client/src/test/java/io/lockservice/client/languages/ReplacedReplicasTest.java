@@ -264,7 +264,7 @@ class ReplacedReplicasTest {
             given.isDown = true;
             assertEquals("error unavailable", driver.ask("get", "/v1/whoami"));
             assertEquals(
-                    List.of("/v1/whoami token certificate"),
+                    List.of("/v1/channel token certificate", "/v1/whoami token certificate"),
                     given.requests.stream().distinct().toList());
             assertEquals(List.of(), member.requests);
         }

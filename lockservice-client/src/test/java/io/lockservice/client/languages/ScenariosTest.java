@@ -33,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What every client does when the cell, the network or the program itself fails. */
 @Tag("long")
 @Needs(LINUX)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScenariosTest {
     /** Whatever ends within a test with this lease was given back. */
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -53,10 +55,18 @@ class ScenariosTest {
 
     private final Map<Language, String> tokens = new ConcurrentHashMap<>();
 
+    /** Changes the cell before its start. */
+    void prepare(CellProcesses replicas) {}
+
+    boolean usesChannel() {
+        return true;
+    }
+
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
+    void start(@TempDir Path directory) throws IOException {
         cell = new CellProcesses(directory, "-XX:+UseSerialGC");
         cell.configure("http: {allowedHosts: [cell]}");
+        prepare(cell);
         cell.startAll();
         operator = LockServiceClient.connect(ClientOptions.of(cell.urls()).operationTimeoutMs(PATIENT.toMillis()));
     }
@@ -70,15 +80,17 @@ class ScenariosTest {
     @BeforeEach
     void awaitCell() throws InterruptedException {
         tests++;
+        tokens.clear();
         cell.awaitAllReady();
         cell.awaitCell(status -> status.hasNonNull("id"));
     }
 
-    private static Drivers drivers(String urls, Duration lease, Duration timeout) throws Exception {
-        return new Drivers(new Driver.Settings(lease, timeout, Map.of("LOCKSERVICE_CELL", urls)));
+    private Drivers drivers(String urls, Duration lease, Duration timeout) throws Exception {
+        return new Drivers(new Driver.Settings(
+                lease, timeout, Map.of("LOCKSERVICE_CELL", urls, "DRIVER_HTTP", usesChannel() ? "" : "1")));
     }
 
-    private static Drivers drivers(Duration lease) throws Exception {
+    private Drivers drivers(Duration lease) throws Exception {
         return drivers(String.join(",", cell.urls()), lease, PATIENT);
     }
 
@@ -484,7 +496,13 @@ class ScenariosTest {
                 Drivers drivers = new Drivers(new Driver.Settings(
                         LONG,
                         Duration.ofSeconds(4),
-                        Map.of("LOCKSERVICE_CELL", only.url(), "LOCKSERVICE_CELL_ID", id)))) {
+                        Map.of(
+                                "LOCKSERVICE_CELL",
+                                only.url(),
+                                "LOCKSERVICE_CELL_ID",
+                                id,
+                                "DRIVER_HTTP",
+                                usesChannel() ? "" : "1")))) {
             drivers.each(driver -> {
                 put(driver, "own");
                 while (driver.program.all("(wrong-cell-id)").isEmpty()) {

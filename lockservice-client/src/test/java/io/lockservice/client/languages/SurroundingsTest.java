@@ -204,13 +204,13 @@ class SurroundingsTest {
             try (Team team = team(List.of(language), lease, PATIENT, variables)) {
                 Driver driver = team.drivers.all().get(0);
                 assertEquals("ok", driver.ask("cycle", team.name(driver, "in-turn"), "100"));
-                assertTrue(counter.accepted() <= 15, () -> counter.accepted() + " connections");
+                assertTrue(counter.accepted() <= 3, () -> counter.accepted() + " connections");
 
                 assertEquals("ok", driver.ask("many", team.name(driver, "lock-"), "1000"), driver::toString);
                 team.outlast(lease);
                 assertEquals(List.of(), driver.program.all("^(lost)"), driver::toString);
                 assertNotEquals("", team.holder(driver, "lock-999"));
-                assertTrue(counter.accepted() <= 250, () -> counter.accepted() + " connections");
+                assertTrue(counter.accepted() <= 15, () -> counter.accepted() + " connections");
             }
         }
     }

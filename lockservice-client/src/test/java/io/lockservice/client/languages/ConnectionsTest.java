@@ -1,0 +1,187 @@
+package io.lockservice.client.languages;
+
+import static io.lockservice.process.Capability.LINUX;
+import static io.lockservice.process.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Needs;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How many connections and attempts Python, Go and Node need, and how they get past a bad connection. */
+@Tag("long")
+@Needs(LINUX)
+class ConnectionsTest {
+    private static final String SMALL = "io.lockservice.client.languages.Language#SMALL";
+    private static final Duration LONG = Duration.ofMinutes(10);
+    private static final Duration PATIENT = Duration.ofSeconds(60);
+
+    private static CellProcesses cell;
+    private static int tests;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cell = new CellProcesses(directory, "-XX:+UseSerialGC");
+        cell.startAll();
+        cell.awaitAllReady();
+        cell.awaitCell(status -> status.hasNonNull("id"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cell.close();
+    }
+
+    @BeforeEach
+    void count() {
+        tests++;
+    }
+
+    private static String name(Driver driver, String leaf) {
+        return "/ls/local/" + tests + "/" + driver.language + "/" + leaf;
+    }
+
+    private static Driver.Settings settings(String urls, Duration lease, boolean usesChannel) {
+        return new Driver.Settings(
+                lease, PATIENT, Map.of("LOCKSERVICE_CELL", urls, "DRIVER_HTTP", usesChannel ? "" : "1"));
+    }
+
+    private static int further(Driver driver) throws Exception {
+        return Integer.parseInt(driver.ask("further"));
+    }
+
+    private static void askAtOnce(Driver driver, int count, String... words) throws IOException {
+        int earlier = driver.results(words[0]).size();
+        for (int i = 0; i < count; i++) {
+            driver.send(words);
+        }
+        driver.awaitResult(words[0], earlier + count - 1);
+        assertEquals(List.of(), driver.program.all("(: error .*)"));
+    }
+
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void oneConnectionCarriesAWholeProgramAndManyWindows(Language language) throws Exception {
+        try (Balancer line = new Balancer(cell.urls()[0]);
+                Driver driver = new Driver(language, language.sources(), settings(line.url(), LONG, true))) {
+            assertEquals("ok", driver.ask("register", "one-connection", language.toString()));
+            driver.send("elect", name(driver, "election"));
+            driver.await("leads (\\d+)", 0);
+            for (int i = 0; i < 3; i++) {
+                driver.send("watch", name(driver, "setting-" + i));
+                driver.await("(seen -)", i);
+            }
+            String content = "ü".repeat(8_000);
+            for (int i = 0; i < 15; i++) {
+                String version = driver.ask("write", name(driver, "file"), content);
+                assertEquals(content + " " + version, driver.ask("read", name(driver, "file")));
+            }
+            // On a busy machine, a late answer may cost a second connection.
+            assertTrue(line.accepted() <= Math.min(4, 1 + further(driver)), () -> line.accepted() + " connections");
+        }
+    }
+
+    @Test
+    void largeFilesAndOtherRoutesWorkBesideTheChannel() throws Exception {
+        try (Drivers drivers = new Drivers(Language.SMALL, settings(cell.urls()[0], LONG, true))) {
+            drivers.each(driver -> {
+                String content = "0123456789".repeat(25_000);
+                String version = driver.ask("write", name(driver, "file"), content);
+                askAtOnce(driver, 3, "read", name(driver, "file"));
+                assertEquals(Collections.nCopies(3, content + " " + version), driver.results("read"));
+                assertEquals("{\"live\":true}", driver.ask("get", "/health/live"));
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHolderGetsPastConnectionsThatHaveGoneSilent(boolean usesChannel) throws Exception {
+        try (Balancer line = new Balancer(cell.urls());
+                Drivers drivers =
+                        new Drivers(Language.SMALL, settings(line.url(), Duration.ofSeconds(12), usesChannel))) {
+            drivers.each(driver -> driver.ask("lock", name(driver, "lock")));
+            line.dropReplies();
+            drivers.each(ScenariosTest::awaitRenewal);
+            line.dropReplies();
+            drivers.each(driver -> {
+                String version = driver.ask("write", name(driver, "file"), "once", "-");
+                assertTrue(version.endsWith(".1\""), version);
+                ScenariosTest.awaitRenewal(driver);
+                assertEquals(List.of(), driver.program.all("^(lost)"));
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void anUpgradeWithoutAnAnswerHoldsUpNoCall(Language language) throws Exception {
+        try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                Balancer line = new Balancer("http://127.0.0.1:" + frozen.getLocalPort(), cell.urls()[0]);
+                Driver driver = new Driver(language, language.sources(), settings(line.url(), LONG, true))) {
+            assertEquals("error no-such-node", driver.ask("read", name(driver, "file")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lateAnswersAddFewAttempts(boolean usesChannel) throws Exception {
+        try (Balancer first = new Balancer(cell.urls()[0]);
+                Balancer second = new Balancer(cell.urls()[1]);
+                Drivers drivers =
+                        new Drivers(Language.SMALL, settings(first.url() + "," + second.url(), LONG, usesChannel))) {
+            first.delayReplies(Duration.ofMillis(600));
+            second.delayReplies(Duration.ofMillis(600));
+            drivers.each(driver -> {
+                // Without a budget, each of the 32 calls that are under way would have a hedge.
+                askAtOnce(driver, 100, "get", "/v1/whoami");
+                assertTrue(further(driver) <= 20, driver::toString);
+            });
+        }
+    }
+
+    @Test
+    void aFleetSpreadsOverTheVoters() throws Exception {
+        String urls = String.join(",", cell.urls());
+        Driver.Settings settings =
+                new Driver.Settings(LONG, PATIENT, Map.of("LOCKSERVICE_CELL", urls, "DRIVER_DISCOVERS", "1"));
+        for (Language language : Language.SMALL) {
+            List<Driver> fleet = new ArrayList<>();
+            try {
+                // A hedge can move a program too, so only those without one count.
+                until(language + " has moved to another voter", () -> {
+                    if (fleet.size() < 20) {
+                        fleet.add(new Driver(language, language.sources(), settings));
+                    }
+                    for (Driver each : fleet) {
+                        if (each.ask("get", "/v1/cell?consistency=stale").matches(".*\"replica\":[23],\"version\".*")
+                                && further(each) == 0) {
+                            return true;
+                        }
+                    }
+                    return false;
+                });
+            } finally {
+                fleet.forEach(Driver::close);
+            }
+        }
+    }
+}
