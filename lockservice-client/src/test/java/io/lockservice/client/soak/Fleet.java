@@ -1,156 +1,130 @@
 package io.lockservice.client.soak;
 
-import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
+import static io.lockservice.process.Waiting.untilAsserted;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.LockService;
 import io.lockservice.client.certs.Subject;
 import io.lockservice.process.CellProcesses;
-import io.vertx.core.Context;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.http.HttpClientAgent;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.net.OpenSSLEngineOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.function.Function;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
-/** Creates the programs of the ordinary day, lets them take a step together, and keeps their times and errors. */
+/** Starts and stops the programs that use a cell. They work by themselves, and report to the tally. */
 final class Fleet implements AutoCloseable {
     private static final List<String> TEAMS =
             IntStream.range(0, 10).mapToObj(each -> "team-" + each).toList();
 
-    /** A program uses the Java client if its number is a multiple of this prime, which gives each team one. */
-    private static final int JAVA_EVERY = 101;
+    /** So many programs share a service, an election and a lock. */
+    private static final int GROUP = 20;
+
+    final Tally tally;
+
+    /** One for each program of the full fleet, with the kinds mixed. */
+    final List<Program.Role> roles;
 
     private final SoakCell cell;
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setWorkerPoolSize(40));
-    private final Context loop = vertx.getOrCreateContext();
-    private final List<HttpClientAgent> agents;
-    private final Handshakes handshakes = new Handshakes();
-    private final Map<String, InstanceStream.Event> events = new HashMap<>();
-    private final List<LockService> clients = new ArrayList<>();
-    private final Map<String, List<Long>> times = new LinkedHashMap<>();
-    private final Map<String, Integer> errors = new ConcurrentHashMap<>();
+    private final Random random = new Random(1);
+    private final Map<Kind, Host> hosts = new EnumMap<>(Kind.class);
+    private final List<Program> running = new CopyOnWriteArrayList<>();
+    private int started;
 
-    Fleet(SoakCell cell) {
+    Fleet(SoakCell cell, ToIntFunction<Kind> sizes) throws IOException, InterruptedException {
         this.cell = cell;
+        tally = new Tally(cell.directory.resolve("errors.log"));
         cell.certificates.renew(TEAMS.stream().map(Subject::client).toList());
-        agents = TEAMS.stream().map(this::agent).toList();
-    }
-
-    private HttpClientAgent agent(String team) {
-        return vertx.createHttpClient(new HttpClientOptions()
-                .setSsl(true)
-                .setSslEngineOptions(new OpenSSLEngineOptions())
-                .setMaxChunkSize(1 << 20)
-                .setTrustOptions(new PemTrustOptions()
-                        .addCertPath(cell.certificates.authority().toString()))
-                .setKeyCertOptions(new PemKeyCertOptions()
-                        .setCertPath(cell.certificates.certificate(team).toString())
-                        .setKeyPath(cell.certificates.key(team).toString())));
-    }
-
-    /** The replicas that a program is given. Every third group of three gets the observer, so that the voters have equal shares. */
-    List<Integer> replicasOf(int number) {
-        return cell.members.contains(SoakCell.OBSERVER) && number / 3 % 3 == 0
-                ? List.of(SoakCell.OBSERVER)
-                : CellProcesses.ALL;
-    }
-
-    /** The number decides the program's team, replica and client. */
-    Program create(int number, String id) {
-        int team = number % TEAMS.size();
-        List<Integer> replicas = replicasOf(number);
-        if (number % JAVA_EVERY != 0) {
-            List<Integer> ports = replicas.stream()
-                    .map(each -> cell.processes.uri(each, "").getPort())
-                    .toList();
-            return new HttpProgram(
-                    id, vertx, () -> new Line(agents.get(team), handshakes, ports, number), events, this::count);
+        List<Kind> kinds = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            if (kinds.addAll(Collections.nCopies(sizes.applyAsInt(kind), kind))) {
+                hosts.put(kind, new Host(kind, cell.directory, tally));
+            }
         }
-        LockService client = cell.client(TEAMS.get(team), id)
-                .urls(cell.urls(replicas))
-                .lease(Program.PATIENCE)
-                .timeout(Program.PATIENCE)
-                .connect();
-        clients.add(client);
-        return new JavaProgram(id, vertx, client);
+        Collections.shuffle(kinds, random);
+        int services = Math.max(2, kinds.size() / GROUP);
+        roles = IntStream.range(0, kinds.size())
+                .mapToObj(number -> new Program.Role(
+                        kinds.get(number),
+                        TEAMS.get(number % TEAMS.size()),
+                        replicasOf(cell, kinds.get(number), number),
+                        "web-" + number % services,
+                        "web-" + (number + 1) % services))
+                .toList();
+        cell.operator.write(Program.SETTING, "");
+        for (int job = 0; job < Program.JOBS; job++) {
+            cell.operator.write(Program.DIRECTORY + "/" + job, Program.JOB);
+        }
     }
 
-    /** Lets all these programs take the step at once. Fails if any program has had an error since the last step. */
-    void step(String name, List<Program> programs, Function<Program, Future<?>> action) {
-        long startNanos = System.nanoTime();
-        List<Long> ms = times.computeIfAbsent(name, first -> new ArrayList<>());
-        result(Future.all(List.copyOf(begin(
-                        programs,
-                        each -> action.apply(each)
-                                .andThen(ended -> ms.add((System.nanoTime() - startNanos) / 1_000_000))
-                                .onFailure(failure -> count(failure.toString()))
-                                .otherwiseEmpty())
-                .values())));
-        assertNoErrors("the step '" + name + "'");
+    /** A third get only the observer. The clients get the voters in one order, as from a shared configuration. */
+    private static List<Integer> replicasOf(SoakCell cell, Kind kind, int number) {
+        if (cell.members.contains(SoakCell.OBSERVER) && number / 3 % 3 == 0) {
+            return List.of(SoakCell.OBSERVER);
+        }
+        List<Integer> voters = new ArrayList<>(CellProcesses.ALL);
+        Collections.rotate(voters, kind == Kind.HTTP ? number : 0);
+        return voters;
     }
 
-    /** Begins an action of each program, and does not wait for its end. */
-    Map<Program, Future<?>> begin(List<Program> programs, Function<Program, Future<?>> action) {
-        Promise<Map<Program, Future<?>>> begun = Promise.promise();
-        loop.runOnContext(now -> {
-            Map<Program, Future<?>> actions = new LinkedHashMap<>();
-            programs.forEach(each -> actions.put(each, action.apply(each)));
-            begun.complete(actions);
-        });
-        return result(begun.future());
+    List<Host> hosts() {
+        return List.copyOf(hosts.values());
     }
 
-    int replicaOf(Program program) {
-        Promise<Integer> replica = Promise.promise();
-        loop.runOnContext(now -> program.replica().onComplete(replica));
-        return result(replica.future());
+    /** The programs that run or start, the oldest first. */
+    List<Program> programs() {
+        return List.copyOf(running);
     }
 
-    private void count(String error) {
-        errors.merge(error, 1, Integer::sum);
+    CompletableFuture<?> start(Program.Role role) {
+        Host host = Objects.requireNonNull(hosts.get(role.kind()));
+        Program program = new Program(role.kind() + "-" + started++, role, host, tally);
+        running.add(program);
+        return program.start(cell, random);
     }
 
-    void assertNoErrors(String moment) {
-        assertEquals(Map.of(), errors, "the errors up to " + moment + ", and their counts");
+    /** Any thread may call this. */
+    CompletableFuture<?> stop(Program program) {
+        return program.stop(cell).thenRun(() -> running.remove(program));
     }
 
-    /** Prints and forgets the errors of a time in which a replica was down. */
-    void excuseErrors() {
-        until("the programs have connected again", handshakes::areDone);
-        errors.forEach((error, count) -> System.out.println("  " + count + " times: " + error));
-        errors.clear();
+    /** Waits until all programs know the instances of their two services, and each election has one leader. */
+    void awaitAgreement() {
+        for (Program program : running) {
+            for (String service : List.of(program.role.service(), program.role.used())) {
+                untilAsserted(() ->
+                        assertEquals(instancesOf(service), program.sees(service), program.id + " follows " + service));
+            }
+        }
+        running.stream()
+                .filter(Program::campaigns)
+                .collect(groupingBy(each -> each.role.service()))
+                .forEach((service, candidates) -> until(
+                        service + " has one leader",
+                        () -> candidates.stream().filter(Program::leads).count() == 1));
+    }
+
+    private Set<String> instancesOf(String service) {
+        return running.stream()
+                .filter(each -> each.offers(service))
+                .map(each -> each.id)
+                .collect(toSet());
     }
 
     @Override
     public void close() {
-        // After a failure each client waits for its lock's work, so they close together.
-        result(Future.join(clients.stream()
-                .map(each -> vertx.executeBlocking(Executors.callable(each::close), false))
-                .toList()));
-        // Programs that still run fail while their connections close.
-        vertx.exceptionHandler(closed -> {});
-        result(vertx.close());
-        System.out.printf("%-10s %8s %10s %10s%n", "step", "count", "median ms", "99th ms");
-        times.values().removeIf(List::isEmpty);
-        times.forEach((name, ms) -> {
-            ms.sort(null);
-            System.out.printf(
-                    "%-10s %8d %10d %10d%n", name, ms.size(), ms.get(ms.size() / 2), ms.get(ms.size() * 99 / 100));
-        });
+        running.forEach(Program::abandon);
+        hosts.values().forEach(Host::close);
+        tally.close();
     }
 }

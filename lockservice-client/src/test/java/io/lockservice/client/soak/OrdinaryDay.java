@@ -1,164 +1,248 @@
 package io.lockservice.client.soak;
 
+import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.lockservice.process.CellProcesses;
-import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What a fleet and its operator do on an ordinary day. */
 final class OrdinaryDay {
-    private static final int PROGRAMS = 1_000;
+    /** The steps between the start and the stop. An overload may rightly fire alerts, so they are checked before it. */
+    static final String STEPS = "quiet,together,deploy,quiet,death,restart,together,alerts,starve,rush";
+
+    private static final Set<Kind> NOBODY = Set.of();
+    private static final Set<Kind> WITHOUT_RETRIES = Set.of(Kind.HTTP);
+    private static final Set<Kind> EVERYBODY = Set.of(Kind.values());
+
     private static final int SETTING_BYTES = 100_000;
-    private static final int CHILDREN = 200;
-    private static final int LOCKS = 100;
+    private static final Duration STARVATION = Duration.ofSeconds(10);
 
-    /** The number of programs that a deployment replaces at a time. */
-    private static final int WAVE = 100;
+    /** The clients take an answer for late after this time. */
+    private static final long LATE_MS = 300;
 
-    private static final Duration PACE = Duration.ofMillis(100);
+    /** Longer than a lease and a timeout, so that every harm of an overload shows. */
+    private static final Duration CALM = Duration.ofSeconds(13);
+
+    private static final Duration RUSH = Duration.ofSeconds(20);
+    private static final int RUSH_FACTOR = 3;
 
     private final SoakCell cell;
     private final Fleet fleet;
-    private final List<Program> programs = new ArrayList<>();
-    private final Set<Long> tokens = new HashSet<>();
+    private final Prometheus prometheus;
+    private final Report report;
+    private final Duration pace;
+    private final int cpuPercent;
     private int changes;
+    private long relievedNanos;
 
-    OrdinaryDay(SoakCell cell, Fleet fleet) {
+    /**
+     * Prepares a day.
+     *
+     * @param pace the length of the start, of a deployment and of a quiet time
+     * @param cpuPercent the part of the time in which a starved replica runs
+     */
+    OrdinaryDay(SoakCell cell, Fleet fleet, Prometheus prometheus, Duration pace, int cpuPercent) throws IOException {
         this.cell = cell;
         this.fleet = fleet;
+        this.prometheus = prometheus;
+        this.pace = pace;
+        this.cpuPercent = cpuPercent;
+        report = new Report(cell, fleet);
     }
 
-    /** The day has three busy times, with {@code quiet} between them. */
-    void run(Duration quiet) throws Exception {
-        cell.operator.write(Program.SETTING, "");
-        for (int i = 0; i < CHILDREN; i++) {
-            cell.operator.write(Program.DIRECTORY + "/job~" + i, "waiting");
+    void run(String names) throws Exception {
+        List<Report.Step> steps =
+                Stream.of(names.split(",", -1)).map(this::named).toList();
+        step("start", NOBODY, () -> spread(pace, fleet.roles, fleet::start));
+        for (Report.Step each : steps) {
+            each.take();
         }
-        programs.addAll(start(0, PROGRAMS, "old-"));
-        workTogether();
-        workQuietly(quiet);
-        deploy();
-        workQuietly(quiet);
-        workTogether();
-        restartReplicas(quiet.dividedBy(10));
-        workTogether();
-        fleet.step("stop", programs, Program::stop);
+        stop("stop", fleet.programs());
+        report.assertPassed();
     }
 
-    private List<Program> start(int from, int count, String prefix) {
-        List<Program> fresh = IntStream.range(from, from + count)
-                .mapToObj(each -> fleet.create(each, prefix + each))
-                .toList();
-        fleet.step("connect", fresh, Program::connect);
-        fleet.step("start", fresh, Program::start);
-        fleet.step("register", instancesAmong(fresh), Program::register);
-        fleet.step("follow", fresh, Program::follow);
-        return fresh;
+    private Report.Step named(String name) {
+        return switch (name) {
+            case "quiet" -> () -> step(name, NOBODY, () -> letWork(pace));
+            case "together" -> () -> step(name, NOBODY, this::workTogether);
+            case "deploy" -> () -> step(name, NOBODY, () -> spread(pace, fleet.programs(), this::replace));
+            case "death" -> () -> step(name, WITHOUT_RETRIES, this::killLeader);
+            case "restart" -> () -> step(name, WITHOUT_RETRIES, this::restartVoters);
+            case "alerts" -> this::checkAlerts;
+            case "starve" -> this::starve;
+            case "rush" -> this::rush;
+            default -> throw new IllegalArgumentException("there is no step '" + name + "'. Choose from " + STEPS);
+        };
     }
 
-    private static List<Program> instancesAmong(List<Program> some) {
-        return IntStream.range(0, some.size() / 2)
-                .mapToObj(each -> some.get(2 * each))
-                .toList();
-    }
-
-    private void workTogether() throws InterruptedException {
-        Set<String> ids = instancesAmong(programs).stream().map(Program::id).collect(Collectors.toSet());
-        until("all programs know the service", () -> {
-            fleet.assertNoErrors("the comparison of the instances");
-            return programs.stream().allMatch(each -> each.instances().equals(ids));
+    private void step(String name, Set<Kind> excused, Report.Step step) throws Exception {
+        report.step(name, excused, () -> {
+            step.take();
+            fleet.awaitAgreement();
         });
-        changeSetting();
-        changeSetting();
-        listAndLock("", programs);
-        checkReplicas();
     }
 
-    /** A Java client may have left the observer after a late answer, but must come back. No other program may be there. */
-    private void checkReplicas() {
-        for (int number = 0; number < PROGRAMS; number++) {
-            Program program = programs.get(number);
-            List<Integer> given = fleet.replicasOf(number);
-            if (!given.contains(fleet.replicaOf(program))) {
-                assertEquals(List.of(SoakCell.OBSERVER), given, program.id() + " has gone to the observer");
-                System.out.println(program.id() + " has left the observer");
-                until(program.id() + " is back", () -> fleet.replicaOf(program) == SoakCell.OBSERVER);
-            }
-        }
+    private void stop(String name, List<Program> programs) throws Exception {
+        step(name, NOBODY, () -> spread(pace.dividedBy(3), programs, fleet::stop));
     }
 
-    /** One program after the other lists and locks. */
-    private void workQuietly(Duration length) throws InterruptedException {
+    private CompletableFuture<?> replace(Program old) {
+        return fleet.start(old.role).thenCompose(started -> fleet.stop(old));
+    }
+
+    /** Begins the actions at even distances, however long they take, and waits for all. */
+    private static <T> void spread(Duration length, List<T> all, Function<T, CompletableFuture<?>> action)
+            throws InterruptedException {
         long startNanos = System.nanoTime();
-        for (int turn = 0; System.nanoTime() - startNanos < length.toNanos(); turn++) {
-            listAndLock("quiet ", List.of(programs.get(turn % PROGRAMS)));
-            TimeUnit.NANOSECONDS.sleep(startNanos + turn * PACE.toNanos() - System.nanoTime());
+        List<CompletableFuture<?>> begun = new ArrayList<>();
+        for (T each : all) {
+            TimeUnit.NANOSECONDS.sleep(startNanos + length.toNanos() * begun.size() / all.size() - System.nanoTime());
+            begun.add(action.apply(each));
+        }
+        begun.forEach(each -> result(each));
+    }
+
+    private static void letWork(Duration length) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(length.toNanos());
+    }
+
+    private void workTogether() throws Exception {
+        changeSetting();
+        changeSetting();
+        spread(Duration.ZERO, fleet.programs(), Program::listAndLock);
+        fleet.programs().forEach(OrdinaryDay::checkReplica);
+    }
+
+    private void changeSetting() throws Exception {
+        String text = "%9d%n".formatted(++changes).repeat(SETTING_BYTES / 10);
+        String digest = Host.digest(text);
+        long startNanos = System.nanoTime();
+        cell.operator.write(Program.SETTING, text);
+        until(
+                "all programs have the setting",
+                () -> fleet.programs().stream()
+                        .allMatch(each -> each.sees(Program.SETTING).contains(digest)));
+        fleet.tally.ended("all reread", startNanos);
+    }
+
+    /** A client may have left the observer after a late answer, but must come back. No other program may be there. */
+    private static void checkReplica(Program program) {
+        if (program.role.replicas().contains(SoakCell.OBSERVER)) {
+            until(program.id + " is at the observer", () -> program.replica() == SoakCell.OBSERVER);
+        } else {
+            assertNotEquals(SoakCell.OBSERVER, program.replica(), program.id + " has gone to the observer");
         }
     }
 
-    private void listAndLock(String prefix, List<Program> some) {
-        fleet.step(prefix + "list", some, each -> each.list().expecting(count -> count == CHILDREN));
-        fleet.step(
-                prefix + "lock",
-                some,
-                each -> each.lock("/ls/local/app/shared-" + programs.indexOf(each) % LOCKS)
-                        .expecting(tokens::add));
+    private void killLeader() throws Exception {
+        int leader = leader();
+        report.noteCpuTime();
+        cell.processes.kill(leader);
+        letWork(pace.dividedBy(2));
+        bringBack(leader);
     }
 
-    private void changeSetting() throws InterruptedException {
-        System.out.println("change " + ++changes + " of the setting");
-        String text = "%9d%n".formatted(changes).repeat(SETTING_BYTES / 10);
-        long revision = status().getLong("revision");
-        Map<Program, Future<?>> waits = fleet.begin(programs, each -> each.reread(revision, text));
-        var written = cell.operator.async().write(Program.SETTING, text);
-        fleet.step("reread", programs, each -> Objects.requireNonNull(waits.get(each)));
-        written.join();
-    }
-
-    private void deploy() {
-        System.out.println("the programs are deployed anew");
-        for (int from = 0; from < PROGRAMS; from += WAVE) {
-            List<Program> wave = programs.subList(from, from + WAVE);
-            List<Program> fresh = start(from, WAVE, "new-");
-            fleet.step("stop", wave, Program::stop);
-            wave.clear();
-            wave.addAll(fresh);
-        }
-    }
-
-    /** The manual's rolling restart. A lock that is lost here shows when its program stops. */
-    private void restartReplicas(Duration pause) throws Exception {
-        fleet.assertNoErrors("the rolling restart");
-        int leader = status().getInteger("leader");
+    /** The manual's rolling restart. */
+    private void restartVoters() throws Exception {
+        int leader = leader();
         for (int id : CellProcesses.ALL.stream()
                 .sorted(Comparator.comparing(each -> each == leader))
                 .toList()) {
             until("replica " + id + " may stop", cell.probe(id)::mayStop);
-            System.out.println("replica " + id + " restarts");
+            report.noteCpuTime();
             cell.processes.signal(id, "TERM");
             cell.processes.awaitExit(id);
-            cell.processes.start(id);
-            cell.awaitReady();
-            fleet.excuseErrors();
-            workQuietly(pause);
+            bringBack(id);
         }
-        fleet.step("connect", programs, Program::connect);
     }
 
-    private JsonObject status() throws InterruptedException {
-        return new JsonObject(cell.operator.request("GET", "/v1/cell", ""));
+    private void bringBack(int id) throws Exception {
+        cell.processes.start(id);
+        cell.awaitReady();
+        letWork(pace.dividedBy(2));
+    }
+
+    private int leader() throws InterruptedException {
+        return new JsonObject(cell.operator.request("GET", "/v1/cell", "")).getInteger("leader");
+    }
+
+    private void checkAlerts() throws Exception {
+        JsonArray fired = prometheus.firedAlerts();
+        report.check(fired.isEmpty(), "alerts have fired: " + fired);
+    }
+
+    private void starve() throws Exception {
+        Tally.Sheet sheet = overload("starve", () -> letWork(STARVATION));
+        report.check(
+                sheet.percentileMs("read", 50) > LATE_MS, "starve: most reads were not late; lower day.cpuPercent");
+        step("after starve", EVERYBODY, this::awaitCalm);
+    }
+
+    private void rush() throws Exception {
+        List<CompletableFuture<?>> starts = new ArrayList<>();
+        overload("rush", () -> arrive(starts));
+        step("after rush", EVERYBODY, () -> {
+            starts.forEach(each -> result(each));
+            Report.print("  all are in %.1f s after the overload", (System.nanoTime() - relievedNanos) / 1e9);
+            awaitCalm();
+        });
+        stop(
+                "the newcomers stop",
+                fleet.programs().stream().skip(fleet.roles.size()).toList());
+    }
+
+    /**
+     * Three programs arrive for each that gets in, so the rush fits itself to the machine. To get it going, a quarter of a fleet arrives in
+     * any case. It ends early if the fleet has doubled.
+     */
+    private void arrive(List<CompletableFuture<?>> starts) throws InterruptedException {
+        int most = fleet.roles.size();
+        long startNanos = System.nanoTime();
+        long nanos = 0;
+        long admitted = 0;
+        while (nanos < RUSH.toNanos() && starts.size() < most) {
+            letWork(Duration.ofMillis(50));
+            nanos = System.nanoTime() - startNanos;
+            admitted = starts.stream().filter(CompletableFuture::isDone).count();
+            long due = Math.max(RUSH_FACTOR * admitted, most * nanos / RUSH.toNanos() / 4);
+            while (starts.size() < Math.min(most, due)) {
+                starts.add(fleet.start(fleet.roles.get(starts.size())));
+            }
+        }
+        Report.print(
+                "  in a second, %.1f programs arrive and %.1f get in",
+                starts.size() * 1e9 / nanos, admitted * 1e9 / nanos);
+    }
+
+    private Tally.Sheet overload(String name, Report.Step step) throws Exception {
+        return report.step(name, EVERYBODY, () -> {
+            Starvation starvation = new Starvation(cell, cpuPercent);
+            try (starvation) {
+                step.take();
+            }
+            relievedNanos = System.nanoTime();
+        });
+    }
+
+    private void awaitCalm() {
+        until(
+                "no call fails any more",
+                () -> System.nanoTime() - fleet.tally.calmSince(relievedNanos) > CALM.toNanos());
+        Report.print(
+                "  no call fails later than %.1f s after the overload",
+                (fleet.tally.calmSince(relievedNanos) - relievedNanos) / 1e9);
     }
 }

@@ -1,14 +1,11 @@
 package io.lockservice.client.soak;
 
 import static io.lockservice.process.Capability.LINUX;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.junit.Terminal;
 import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import io.lockservice.process.Release;
-import java.io.BufferedReader;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs an {@link OrdinaryDay}. With {@code -Dday.release=VERSION} the replicas run that release, without an observer. */
+/** Runs an {@link OrdinaryDay}. {@code docs/changing/testing.md} explains the properties. */
 @Tag("day")
 @Needs(LINUX)
 class OrdinaryDayIT {
@@ -29,40 +26,33 @@ class OrdinaryDayIT {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void nobodyGetsAnErrorNoLockIsLostAndNoAlertFires() throws Exception {
-        // The fleet gets a JVM with the jar's BoringSSL. Java's TLS would take more of the machine than the replicas.
-        List<String> command = Programs.java(
-                OrdinaryDayIT.class,
-                System.getProperty("java.class.path") + File.pathSeparator + JAR,
-                List.of("-XX:+UseSerialGC", "-Xmn100m"));
-        command.addAll(List.of(System.getProperty("day.quietSeconds", "150"), System.getProperty("day.release", "")));
-        Process day = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try (BufferedReader output = day.inputReader()) {
-            output.lines().forEach(Terminal::println);
-            assertEquals(0, day.waitFor(), "the day has failed; see its output");
-        } finally {
-            day.destroyForcibly();
-        }
-    }
-
-    public static void main(String[] arguments) throws Exception {
+        Integer release = Integer.getInteger("day.release");
+        boolean hasObserver = release == null && Boolean.parseBoolean(System.getProperty("day.observer", "true"));
+        Duration pace = Duration.ofSeconds(Integer.getInteger("day.seconds", 30));
         Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "day-");
-        System.out.println("The logs are in " + directory);
-        try (SoakCell cell = new SoakCell(directory, optionsOfPackages(directory), "", arguments[1].isEmpty())) {
+        Terminal.println("The logs are in " + directory);
+        try (SoakCell cell = new SoakCell(directory, optionsOfPackages(directory), "", hasObserver)) {
             cell.processes.useJar(JAR);
             // Linux divides CPU time among sessions first, so the fleet's many threads cannot starve a replica.
             cell.processes.startThrough("setpriv", "--pdeathsig", "KILL", "setsid");
-            if (!arguments[1].isEmpty()) {
-                cell.processes.useRelease(Release.of(Integer.parseInt(arguments[1])));
+            if (release != null) {
+                cell.processes.useRelease(Release.of(release));
             }
             cell.members.forEach(cell.processes::start);
             cell.awaitReady();
             try (Prometheus prometheus = new Prometheus(cell);
-                    Fleet fleet = new Fleet(cell)) {
-                new OrdinaryDay(cell, fleet).run(Duration.ofSeconds(Long.parseLong(arguments[0])));
-                prometheus.assertNoAlertHasFired();
+                    Fleet fleet = new Fleet(cell, OrdinaryDayIT::size)) {
+                new OrdinaryDay(cell, fleet, prometheus, pace, Integer.getInteger("day.cpuPercent", 15))
+                        .run(System.getProperty("day.steps", OrdinaryDay.STEPS));
             }
             cell.assertNoErrorLogged();
         }
+    }
+
+    private static int size(Kind kind) {
+        return kind == Kind.GO
+                ? Integer.getInteger("day.go", 300)
+                : Integer.getInteger("day." + kind, Integer.getInteger("day.others", 25));
     }
 
     /** The chart's heap, and the options that the packages' launcher gives to Java. Here the launcher runs {@code echo} as its Java. */

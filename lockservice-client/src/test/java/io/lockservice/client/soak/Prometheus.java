@@ -46,10 +46,10 @@ final class Prometheus implements AutoCloseable {
                 cell.directory.resolve("prometheus.log"));
     }
 
-    void assertNoAlertHasFired() throws IOException, InterruptedException {
+    JsonArray firedAlerts() throws IOException, InterruptedException {
         assertEquals(
                 cell.members.size(), query("lockservice_replica_ready == 1").size(), "replicas that Prometheus sees");
-        assertEquals(JsonArray.of(), query("count_over_time(ALERTS{alertstate='firing'}[1y])"), "alerts");
+        return query("count_over_time(ALERTS{alertstate='firing'}[1y])");
     }
 
     private JsonArray query(String expression) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.lockservice.client.soak;
 
+import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.languages.Language;
 import io.lockservice.derived.ReplicaProbe;
 import io.lockservice.process.CellProcesses;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -113,15 +115,21 @@ final class SoakCell implements AutoCloseable {
     }
 
     LockService connect(String principal, String name) {
-        return client(principal, name).lease(LEASE).timeout(TIMEOUT).connect();
-    }
-
-    LockService.Builder client(String principal, String name) {
         return LockService.builder()
                 .urls(urls())
                 .name(name)
                 .authority(certificates.authority())
-                .certificate(certificates.certificate(principal), certificates.key(principal));
+                .certificate(certificates.certificate(principal), certificates.key(principal))
+                .lease(LEASE)
+                .timeout(TIMEOUT)
+                .connect();
+    }
+
+    /** Whether the cell still has the hold with this sequencer. */
+    boolean isValid(String sequencer) {
+        String body = JsonObject.of("sequencer", sequencer).encode();
+        return new JsonObject(result(operator.async().request("POST", "/v1/sequencers/check", body)))
+                .getBoolean("valid");
     }
 
     private Tls tls(String principal) {
