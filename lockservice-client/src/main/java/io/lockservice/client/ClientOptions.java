@@ -91,7 +91,8 @@ public final class ClientOptions {
 
     /**
      * Makes the client use this Vert.x instance instead of creating its own. Closing the client leaves the instance open. The instance's
-     * address resolver determines how long host names are cached.
+     * address resolver determines how long host names are cached. While a name does not work, the client uses the IP addresses that
+     * Java's own resolver last found for it.
      */
     public ClientOptions vertx(Vertx value) {
         vertx = value;

@@ -4,9 +4,12 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
+import io.lockservice.client.engine.Detours;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.Closing;
+import io.lockservice.client.internal.DaemonThreads;
+import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.internal.RefusedFences;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.libraries.Libraries;
@@ -31,6 +34,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.file.FileSystemOptions;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashSet;
@@ -173,7 +177,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private static Transport createTransport(Vertx vertx, VertxLoop loop, ClientOptions options) {
-        Transport http = new HttpTransport(
+        HttpTransport http = new HttpTransport(
                 vertx,
                 options.tls(),
                 options.httpConnectTimeoutMs(),
@@ -188,7 +192,10 @@ public final class LockServiceClient implements AutoCloseable {
                 options.settings().token(),
                 options.tls(),
                 options.settings().operationTimeoutMs());
-        return options.channel() ? new ChannelTransport(vertx, loop, settings, http) : http;
+        Transport byName = options.channel() ? new ChannelTransport(vertx, loop, settings, http) : http;
+        HostLookups hosts = new HostLookups(
+                InetAddress::getAllByName, work -> DaemonThreads.start("lockservice-lookup", work), () -> {});
+        return new Detours(loop, byName, http, hosts);
     }
 
     /**

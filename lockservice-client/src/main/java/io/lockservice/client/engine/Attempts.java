@@ -64,6 +64,10 @@ public final class Attempts {
     private final Consumer<Response> interim;
     private final OpenAttempts open;
     private final Set<Address> untrusted = new HashSet<>();
+
+    /** The addresses that have said that they know no leader, and may have other replicas behind them. */
+    private final Set<Address> leaderless = new HashSet<>();
+
     private final Backoff pauses;
     private final String firstCellId;
     private final long startNanos;
@@ -293,6 +297,9 @@ public final class Attempts {
         if (refusedIdentity != null) {
             refusedIdentity.asked().add(address);
         }
+        if (leaderless.remove(address) || open.meetsSilence(address, isHedge)) {
+            failover.reopen(address, sentNanos);
+        }
         tried++;
         mayBeDone |= open.makeRoom(address);
         Attempt attempt = open.add(address, sentNanos, isHedge);
@@ -333,24 +340,27 @@ public final class Attempts {
         boolean isOnce = operation.timing().once();
         boolean isPatient = isOnce && operation.timing().lane() != Lane.KEEP_ALIVE;
         boolean seemsSilent = open.seemsSilent();
-        long limitMs = isPatient ? open.overdueMs() : seemsSilent ? lateMs : open.patienceMs();
+        boolean isOvertaken = failover.isOvertaken(open.latest());
+        long limitMs = isPatient ? open.overdueMs() : seemsSilent || isOvertaken ? lateMs : open.patienceMs();
         if (leftMs(failover.loop().elapsedNanos()) <= 0) {
             timedOut();
         } else if (quietMs < limitMs) {
             after(quietMs < lateMs ? lateMs - quietMs : Math.min(lateMs, limitMs - quietMs), this::look);
         } else if (isOnce) {
-            endLate();
+            endLate(isOvertaken || operation.timing().waitMs() == 0);
         } else if (!open.canChoose()) {
             // A member may be found meanwhile.
-            after(lateMs, this::look);
+            after(Math.min(lateMs, open.againMs() - quietMs), this::look);
+        } else if (isOvertaken) {
+            send();
         } else if (payOrPause(this::look)) {
             send(true);
         }
     }
 
     /** The caller of a poll then asks again without a wait. That is the hedge, so the poll pays for it. */
-    private void endLate() {
-        if (operation.timing().waitMs() == 0 || payOrPause(this::look)) {
+    private void endLate(boolean isFree) {
+        if (isFree || payOrPause(this::look)) {
             hasEndedLate = true;
             failover.blame(open.latest().address, open.latest().sentNanos);
             timedOut();
@@ -471,6 +481,9 @@ public final class Attempts {
                             .filter(ProblemCode::isUnanswered)
                             .isPresent()) {
                 unanswered = said.code();
+            }
+            if (Problems.isCode(lastFailure, ProblemCode.NO_LEADER.label()) && !failover.isMember(address)) {
+                leaderless.add(address);
             }
             if (verdict == Verdict.BUSY && !hasOthersToAsk(response)) {
                 repeatAfter(attempt, retryAfterMs(response));

@@ -53,6 +53,7 @@ public final class Failover {
     private final Retries retries;
     private final Budget budget;
     private final Pace pace = new Pace();
+    private final Reopenings reopenings = new Reopenings();
     private final SpentKeys spentKeys = new SpentKeys();
     private final AtomicLong keys = new AtomicLong();
     private final Set<Attempts> open = new LinkedHashSet<>();
@@ -149,8 +150,8 @@ public final class Failover {
             attempts.clientClosed();
         } else {
             open.add(attempts);
-            attempts.send(isHedge);
             members.begin();
+            attempts.send(isHedge);
         }
         return attempts;
     }
@@ -289,7 +290,8 @@ public final class Failover {
         overtaken.forEach(this::blame);
         endpoints.succeeded(attempt.address);
         budget.answered();
-        if (attempt.isHedge && !overtaken.isEmpty()) {
+        boolean hasOvertaken = reopenings.answered(attempt) || !overtaken.isEmpty();
+        if (attempt.isHedge && hasOvertaken) {
             budget.refund();
         }
         return overtaken.keySet();
@@ -300,6 +302,23 @@ public final class Failover {
         for (Address address : silent) {
             List.copyOf(open).forEach(each -> each.leave(address));
         }
+    }
+
+    /** Gives the next attempt at this address a new connection, unless another attempt has just got one. */
+    void reopen(Address address, long nowNanos) {
+        if (reopenings.take(address, nowNanos)) {
+            transport.reopen(address);
+        }
+    }
+
+    /** Whether a newer connection to the address of this attempt has answered while the older ones were silent. */
+    boolean isOvertaken(OpenAttempts.Attempt attempt) {
+        return reopenings.isOvertaken(attempt);
+    }
+
+    /** Whether the cell lists this address, so that only one replica stands behind it. */
+    boolean isMember(Address address) {
+        return members.contains(address);
     }
 
     void probeMembers() {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,7 @@ final class Members {
     private String tag = "";
     private int looksInVain;
     private Loop.@Nullable Timer nextLook;
+    private boolean isBegun;
     private boolean isOff;
     private boolean isClosed;
     private boolean isTls;
@@ -83,11 +85,26 @@ final class Members {
 
     /** The client is in use. */
     void begin() {
-        if (nextLook == null && !isOff) {
+        if (isBegun) {
+            return;
+        }
+        isBegun = true;
+        expectAddresses();
+        if (!isOff) {
             lookAfter(FIRST_LOOK_MS);
-        } else if (nextLook == null && endpoints.size() > 1) {
+        } else if (endpoints.size() > 1) {
             keepReturning();
         }
+    }
+
+    private void expectAddresses() {
+        failover.transport()
+                .expect(Stream.concat(settings.addresses().stream(), members.stream())
+                        .toList());
+    }
+
+    boolean contains(Address address) {
+        return members.contains(address);
     }
 
     void close() {
@@ -239,6 +256,7 @@ final class Members {
         list = response;
         learnData(SameCell.dataIn(response));
         members = all;
+        expectAddresses();
         endpoints.keepOnly(all);
         Address leading = byId.get(reply.leader());
         if (followsLeader && leading != null) {

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class OpenAttempts {
     private static final long LATE_MS = 300;
 
+    /** For each address that the client has. The fewer it has, the more likely several replicas stand behind one. */
+    private static final long AGAIN_MS = 500;
+
+    private static final long MOST_AGAIN_MS = 2_000;
+
     /** The speed of a thin line, for the time to send a body. The client cannot see how much of it has arrived. */
     private static final long BYTES_PER_MS = 8;
 
@@ -117,11 +122,11 @@ final class OpenAttempts {
         return open.get(open.size() - 1);
     }
 
-    /** The replicas that are not asked again yet, because an attempt there is open and not overdue. */
+    /** The replicas that are not asked again yet, because an attempt there is open and recent. */
     Set<Address> taken() {
         Set<Address> taken = new HashSet<>();
         for (Attempt each : open) {
-            if (each.quietMs() < overdueMs()) {
+            if (each.quietMs() < againMs()) {
                 taken.add(each.address);
             }
         }
@@ -211,6 +216,20 @@ final class OpenAttempts {
     /** How long an attempt may be quiet at a replica that serves other calls. */
     long patienceMs() {
         return isKeepAlive ? Math.max(1, attemptMs / 2) : attemptMs;
+    }
+
+    /** How long an attempt is quiet before its address is asked again. */
+    long againMs() {
+        long usualMs = Math.min(MOST_AGAIN_MS, AGAIN_MS * failover.endpoints().size());
+        return Math.min(Math.max(usualMs, pace.slowMs()), overdueMs());
+    }
+
+    /** Whether a further attempt at this address follows one that was late there, while no other call is served there either. */
+    boolean meetsSilence(Address address, boolean isHedge) {
+        // An attempt whose connection has not opened in time is no longer open.
+        boolean wasLate =
+                (isHedge && rounds > 0) || (!open.isEmpty() && addresses().contains(address));
+        return wasLate && !pace.isBusy(address, lateMs(), loop.elapsedNanos());
     }
 
     /** Keep-alives overlap on a slow line, so that the lease is renewed more often than once in a round trip. */

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The IP addresses of the hosts of instances. Looks up host names in the background, so that a slow name delays only itself. If a
- * lookup fails, the name keeps its last addresses: an outage of DNS must not remove instances. Thread-safe, and never blocks.
+ * The IP addresses of instances or replicas. Looks up host names in the background, so that a slow name delays only itself. If a
+ * lookup fails, the name keeps its last addresses: an outage of DNS must not remove a host. Thread-safe, and never blocks.
  */
 public final class HostLookups {
     private static final int MOST_AT_ONCE = 8;

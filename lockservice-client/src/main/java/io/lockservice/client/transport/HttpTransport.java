@@ -6,22 +6,34 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.WeakHashMap;
 
 /**
  * Sends calls by HTTP/1.1, with a pool of persistent connections for each {@link Lane}. A connection is opened when it
- * is needed, and closed after a minute without use. The host name is looked up at each opening.
+ * is needed, and closed after 30 s without use. The host name is looked up at each opening.
  *
  * @hidden
  */
-public final class HttpTransport implements Transport {
-    static final int IDLE_SECONDS = 60;
+public final class HttpTransport implements Transport, IpTransport {
+    static final int IDLE_SECONDS = 30;
 
     private final Tls tls;
     private final Map<Lane, HttpClient> lanes = new EnumMap<>(Lane.class);
+    private final NetClient tcp;
+
+    /** The connections without a call. The keys are weak, because the pools close connections by themselves. */
+    private final Map<HttpConnection, Address> idle = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Creates a transport that trusts Java's default certificate authorities, and has no certificate of its own. */
     public HttpTransport(Vertx vertx, int connectTimeoutMs, Map<Lane, Integer> connectionsPerReplica) {
@@ -39,6 +51,7 @@ public final class HttpTransport implements Transport {
      */
     public HttpTransport(Vertx vertx, Tls tls, int connectTimeoutMs, Map<Lane, Integer> connectionsPerReplica) {
         this.tls = tls;
+        this.tcp = vertx.createNetClient(new NetClientOptions().setConnectTimeout(connectTimeoutMs));
         HttpClientOptions options = new HttpClientOptions()
                 .setConnectTimeout(connectTimeoutMs)
                 .setKeepAliveTimeout(IDLE_SECONDS)
@@ -58,18 +71,53 @@ public final class HttpTransport implements Transport {
 
     @Override
     public Future<Response> send(Call call) {
+        return request(call, options(call));
+    }
+
+    @Override
+    public Future<Response> send(Call call, String ip) {
+        return request(
+                call,
+                options(call)
+                        .setServer(
+                                SocketAddress.inetSocketAddress(call.address().port(), ip)));
+    }
+
+    @Override
+    public Future<Void> reach(String host, int port) {
+        return tcp.connect(port, host).compose(NetSocket::close);
+    }
+
+    @Override
+    public void reopen(Address address) {
+        Map<HttpConnection, Address> unwanted;
+        synchronized (idle) {
+            unwanted = new HashMap<>(idle);
+            idle.values().removeIf(address::equals);
+        }
+        unwanted.values().removeIf(each -> !each.equals(address));
+        // Unlike closing, this lets a call finish that has just taken the connection.
+        unwanted.keySet().forEach(HttpConnection::shutdown);
+    }
+
+    private Future<Response> request(Call call, RequestOptions options) {
         HttpClient client = lanes.get(call.lane());
         if (client == null) {
             return Future.failedFuture(new IllegalStateException("no connections for " + call.lane()));
         }
-        return client.request(options(call))
+        return client.request(options)
                 .recover(cause -> Future.failedFuture(NotSentException.of(call, cause)))
-                .compose(request -> exchange(request, call));
+                .compose(request -> {
+                    HttpConnection connection = request.connection();
+                    idle.remove(connection);
+                    return exchange(request, call).onSuccess(response -> idle.put(connection, call.address()));
+                });
     }
 
     @Override
     public Future<Void> close() {
         return Future.join(lanes.values().stream().map(HttpClient::close).toList())
+                .eventually(tcp::close)
                 .mapEmpty();
     }
 

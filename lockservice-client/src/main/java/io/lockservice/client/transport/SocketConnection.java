@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SocketConnection {
     private final Address address;
+    private final int turn;
     private final Tls tls;
     private final int connectTimeoutMs;
     private final ScheduledExecutorService timers;
@@ -62,9 +65,10 @@ final class SocketConnection {
         }
     }
 
-    /** Connects at the first call. */
-    SocketConnection(Address address, Tls tls, int connectTimeoutMs, ScheduledExecutorService timers) {
+    /** Connects at the first call, to the IP address whose {@code turn} it is. */
+    SocketConnection(Address address, int turn, Tls tls, int connectTimeoutMs, ScheduledExecutorService timers) {
         this.address = address;
+        this.turn = turn;
         this.tls = tls;
         this.connectTimeoutMs = connectTimeoutMs;
         this.timers = timers;
@@ -127,11 +131,17 @@ final class SocketConnection {
         }
     }
 
-    private OutputStream connect() throws IOException {
-        InetSocketAddress remote = new InetSocketAddress(address.host(), address.port());
-        if (remote.isUnresolved()) {
+    private InetAddress lookUp() throws UnknownHostException {
+        try {
+            List<InetAddress> ips = IpTransport.ofSeparateMachines(List.of(InetAddress.getAllByName(address.host())));
+            return ips.get(Math.floorMod(turn, ips.size()));
+        } catch (UnknownHostException unknown) {
             throw new UnknownHostException("Failed to resolve '" + address.host() + "'");
         }
+    }
+
+    private OutputStream connect() throws IOException {
+        InetSocketAddress remote = new InetSocketAddress(lookUp(), address.port());
         try {
             socket.setTcpNoDelay(true);
             socket.connect(remote, connectTimeoutMs);
@@ -202,7 +212,13 @@ final class SocketConnection {
         closeIf(() -> true, cause);
     }
 
-    /** The same, but only if {@code exchange} is still the current call. */
+    synchronized void closeIfIdle() {
+        if (current == null) {
+            closeSocket();
+        }
+    }
+
+    /** Closes the connection as {@link #close} does, but only if {@code exchange} is still the current call. */
     private void closeDuring(@Nullable Exchange exchange, Throwable cause) {
         closeIf(() -> Objects.equals(exchange, current), cause);
     }

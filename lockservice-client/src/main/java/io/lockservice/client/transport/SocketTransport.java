@@ -5,6 +5,8 @@ import io.lockservice.client.credentials.Tls;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 /**
@@ -21,6 +23,10 @@ public final class SocketTransport implements Transport {
     private final int connectTimeoutMs;
     private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, SocketConnection::daemon);
     private final List<Open> connections = new ArrayList<>();
+
+    /** Which IP address of its name a new connection takes. A failure moves on to the next. */
+    private final Map<Address, Integer> turns = new ConcurrentHashMap<>();
+
     private boolean isClosed;
 
     /** A connection, with the values of the files of TLS when it was opened. Renewed files need a new one. */
@@ -50,10 +56,22 @@ public final class SocketTransport implements Transport {
                 return exchange.reply();
             }
         }
-        SocketConnection connection = new SocketConnection(call.address(), tls, connectTimeoutMs, timers);
+        int turn = turns.getOrDefault(call.address(), 0);
+        exchange.reply().onFailure(failure -> turns.merge(call.address(), turn + 1, Math::max));
+        SocketConnection connection = new SocketConnection(call.address(), turn, tls, connectTimeoutMs, timers);
         connections.add(new Open(call.address(), credentials, connection));
         connection.offer(exchange);
         return exchange.reply();
+    }
+
+    @Override
+    public synchronized void reopen(Address address) {
+        turns.merge(address, 1, Integer::sum);
+        for (Open each : connections) {
+            if (each.address().equals(address)) {
+                each.connection().closeIfIdle();
+            }
+        }
     }
 
     @Override

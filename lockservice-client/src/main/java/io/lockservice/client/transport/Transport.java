@@ -1,6 +1,7 @@
 package io.lockservice.client.transport;
 
 import io.vertx.core.Future;
+import java.util.Collection;
 
 /**
  * Sends a call to one replica, once. Failover, retries and deadlines are up to the caller.
@@ -13,6 +14,15 @@ import io.vertx.core.Future;
 public interface Transport {
     /** Sends {@code call}. The future completes soon after {@code timeoutMs} at the latest. */
     Future<Response> send(Call call);
+
+    /**
+     * The connections to this address bring no answers. Several replicas may stand behind it, so the next call should get a new connection.
+     * Calls in progress go on.
+     */
+    default void reopen(Address address) {}
+
+    /** The client may need these addresses from now on, and no others. */
+    default void expect(Collection<Address> addresses) {}
 
     /** Closes all connections. Calls in progress fail. */
     Future<Void> close();

@@ -16,6 +16,9 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.HttpServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,6 +115,24 @@ class HttpsTest {
         options.certificate(files.certificate("operator"), files.key("operator"))
                 .bearerToken("secret");
         assertAnswer(ask(client(options, way)), "CN=operator", "Bearer secret", way);
+    }
+
+    /** Vert.x finds an address at which nothing listens, and Java finds the right one. */
+    @Test
+    void aCallByIpAddressChecksTheCertificateAgainstTheName() {
+        CertificateDirectory named = certificates("named", Clock.systemUTC(), "localhost");
+        SecureReplica replica = new SecureReplica(vertx, named);
+        Vertx misled = Vertx.vertx(new VertxOptions()
+                .setAddressResolverOptions(
+                        new AddressResolverOptions().setHostsValue(Buffer.buffer("127.0.0.2 localhost"))));
+        ClientOptions options = ClientOptions.of("https://localhost:" + replica.port())
+                .authority(named.authority())
+                .operationTimeoutMs(50_000);
+        try (LockServiceClient client = LockServiceClient.connect(options.vertx(misled))) {
+            assertAnswer(result(client.execute(Operation.get("/v1/cell"))).json(), "nobody", "null", Way.HTTP);
+        } finally {
+            result(misled.close());
+        }
     }
 
     @Test

@@ -136,6 +136,23 @@ class TransportContractTest {
         }
     }
 
+    @Test
+    void aCallAfterReopeningGetsANewConnection() throws IOException {
+        Future<Response> first = sendRaw();
+        try (Socket former = raw.accept()) {
+            reply(former, OK);
+            result(first);
+            transport.reopen(new Address("127.0.0.1", raw.getLocalPort(), false));
+            assertEquals(-1, former.getInputStream().read());
+        }
+        Future<Response> second = sendRaw();
+        try (Socket connection = raw.accept()) {
+            transport.reopen(new Address("127.0.0.1", raw.getLocalPort(), false));
+            reply(connection, OK);
+            assertEquals(200, result(second).status(), "a call in progress goes on");
+        }
+    }
+
     /** A replica that stops resets its connections. The client retries, so that must not look like an error of the program. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * How a client uses channels.
  *
  * @param openTimeoutMs how long a call waits for a connection, and a connection for the replica's hello message
- * @param attemptTimeoutMs how long a replica usually has to answer. After this time without any message, or a twelfth of it if a
- *     call needs no waiting, it gets a ping and has a quarter of this time to react, or twice the time of the opening
+ * @param attemptTimeoutMs how long a replica usually has to answer. After this time without any message, it gets a ping and
+ *     has a quarter of this time to react, or twice the time of the opening
  * @param maxWaitingCalls maximum number of calls of {@code Lane.WAIT} in progress at one replica
  * @param token the token of the client. Calls with another one are sent by HTTP
  * @param tls for {@code https} addresses

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /**
  * Sends calls over channels ({@code GET /v1/channel}, see docs/reference/channel.md): one WebSocket to each replica in use, opened when it is
- * needed and closed after a minute without calls. Keep-alives are sent before all calls that wait for flow control.
+ * needed and closed after 30 s without calls. Keep-alives are sent before all calls that wait for flow control.
  *
  * <p>A call waits while the channel is being opened, and fails with {@link NotSentException} if that fails. When a channel
  * breaks, all its calls fail at once. A silent replica gets a ping, and its channel is replaced if it does not react. If a
@@ -54,6 +54,12 @@ public final class ChannelTransport implements Transport {
         Promise<Response> promise = Promise.promise();
         loop.execute(() -> sendNow(call, promise));
         return promise.future();
+    }
+
+    @Override
+    public void reopen(Address address) {
+        loop.execute(() -> routes.computeIfAbsent(address, this::route).reopen());
+        http.reopen(address);
     }
 
     @Override

@@ -25,10 +25,8 @@ final class ClientChannel implements Wire.Listener {
     /** Maximum size of a message in UTF-8. */
     static final int MAX_MESSAGE_BYTES = 32 * 1024;
 
-    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int LIFE_SIGN_SHARE = 4;
-    private static final int PROMPT_SHARE = 12;
-
     private static final int ROUND_TRIPS_TO_OPEN = 3;
     private static final int CREDIT_SHARE = 4;
     private static final int GOING_AWAY = 1001;
@@ -42,7 +40,6 @@ final class ClientChannel implements Wire.Listener {
     private final long openUntilNanos;
     private Runnable forgetOpening;
     private Runnable forgetLook = () -> {};
-    private @Nullable Runnable forgetPrompt;
     private @Nullable Runnable forgetLifeSign;
     private @Nullable Wire wire;
     private @Nullable OutboundQueue outbox;
@@ -60,6 +57,12 @@ final class ClientChannel implements Wire.Listener {
 
     /** The object that opened the channel. */
     interface Owner {
+        /** A channel has got the replica's hello message. */
+        void opened(ClientChannel ready);
+
+        /** A channel has got a successful reply, and is about to pass it on. */
+        void served(ClientChannel serving);
+
         /** A channel has ended. If {@code atFault} is set, do not open another one to this replica for a while. */
         void over(ClientChannel ended, boolean atFault, String why);
 
@@ -90,12 +93,6 @@ final class ClientChannel implements Wire.Listener {
         ChannelCall exchange = new ChannelCall(call, messages, promise, loop.nanoTime());
         exchanges.put(id, exchange);
         exchange.timer(loop.later(call.timeoutMs(), () -> givenUp(id, exchange)));
-        if (exchange.isPrompt()) {
-            lookForPromptReplies();
-        } else if (messages.isKeepAlive() && isSilent()) {
-            // This repeats one that got no answer, so the lease cannot wait for the next look.
-            doubt();
-        }
         if (outbox != null) {
             outbox.add(id, exchange);
         }
@@ -110,6 +107,19 @@ final class ClientChannel implements Wire.Listener {
         if (exchange != null) {
             cancel(id, exchange);
             exchange.promise().fail(why);
+        }
+    }
+
+    /** Ends this channel unless a reply may still come on it. The calls that wait for its opening go to {@code other}. */
+    void giveWayTo(ClientChannel other) {
+        if (outbox == null || exchanges.isEmpty()) {
+            List<ChannelCall> waiting = List.copyOf(exchanges.values());
+            exchanges.clear();
+            end("was replaced", false);
+            for (ChannelCall each : waiting) {
+                each.stopTimer();
+                other.send(each.rest(loop.nanoTime()), each.messages(), each.promise());
+            }
         }
     }
 
@@ -221,6 +231,7 @@ final class ClientChannel implements Wire.Listener {
                 opened.add(id, exchange);
             }
         });
+        owner.opened(this);
     }
 
     private void credit(Incoming.Credit credit) throws ProtocolException {
@@ -245,6 +256,9 @@ final class ClientChannel implements Wire.Listener {
             } else {
                 // Refused before the whole request was sent, so the replica need not wait for the rest.
                 cancel(reply.id(), exchange);
+            }
+            if (response.succeeded()) {
+                owner.served(this);
             }
             exchange.promise().complete(response);
         } else if (exchange != null && exchange.isTooLong()) {
@@ -301,7 +315,7 @@ final class ClientChannel implements Wire.Listener {
     private void look() {
         long nowNanos = loop.nanoTime();
         if (exchanges.isEmpty() && nowNanos - usedNanos >= IDLE_NANOS) {
-            end("was not used for a minute", false);
+            end("was not used for 30 s", false);
             return;
         }
         if (!exchanges.isEmpty() && isSilent()) {
@@ -312,32 +326,6 @@ final class ClientChannel implements Wire.Listener {
 
     private boolean isSilent() {
         return loop.nanoTime() - heardNanos >= TimeUnit.MILLISECONDS.toNanos(settings.attemptTimeoutMs());
-    }
-
-    private void lookForPromptReplies() {
-        if (forgetPrompt == null) {
-            forgetPrompt = loop.later(settings.attemptTimeoutMs() / PROMPT_SHARE, this::promptRepliesAreDue);
-        }
-    }
-
-    /**
-     * A frozen replica leaves its connections open, so nothing breaks. But calls that wait for nothing are usually answered within
-     * milliseconds, so the replica is in doubt if nothing at all has come since it got one.
-     */
-    private void promptRepliesAreDue() {
-        forgetPrompt = null;
-        long sentByNanos = loop.nanoTime() - TimeUnit.MILLISECONDS.toNanos(settings.attemptTimeoutMs() / PROMPT_SHARE);
-        List<ChannelCall> prompt =
-                exchanges.values().stream().filter(ChannelCall::isPrompt).toList();
-        if (outbox != null
-                && prompt.stream()
-                        .anyMatch(each ->
-                                each.queuedNanos() - sentByNanos <= 0 && heardNanos - each.queuedNanos() <= 0)) {
-            doubt();
-        }
-        if (!prompt.isEmpty()) {
-            lookForPromptReplies();
-        }
     }
 
     /**
@@ -353,7 +341,7 @@ final class ClientChannel implements Wire.Listener {
     }
 
     /** Keeps only the prompt calls that are under way. On a thin line, the ping may wait behind their bodies. */
-    private void retire(String why) {
+    void retire(String why) {
         Map<Long, ChannelCall> others = new LinkedHashMap<>(exchanges);
         others.values().removeIf(each -> each.isPrompt() && each.messages().isBegun());
         if (others.size() == exchanges.size()) {
@@ -374,9 +362,6 @@ final class ClientChannel implements Wire.Listener {
         over = true;
         forgetOpening.run();
         forgetLook.run();
-        if (forgetPrompt != null) {
-            forgetPrompt.run();
-        }
         if (forgetLifeSign != null) {
             forgetLifeSign.run();
         }

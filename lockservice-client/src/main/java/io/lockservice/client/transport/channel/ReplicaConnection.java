@@ -14,9 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection to one replica: a channel that is opened when it is needed, or HTTP for a minute if the replica does not support
+ * The connection to one address: a channel that is opened when it is needed, or HTTP for a minute if the replica does not support
  * channels. After the client got a new token, a new channel is opened with it, and the former one ends when its calls have
  * ended. Confined to the loop.
+ *
+ * <p>Several replicas may stand behind the address. So after {@link #reopen}, a new channel competes with the former ones. The first that
+ * opens takes the new calls, and ends the other openings. The first that brings a successful reply stays, and the others retire.
  */
 final class ReplicaConnection implements ClientChannel.Owner {
     private static final long HTTP_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -27,6 +30,10 @@ final class ReplicaConnection implements ClientChannel.Owner {
     private final Dialer dialer;
     private final Transport http;
     private final Set<ClientChannel> open = new LinkedHashSet<>();
+
+    /** The channels that may take new calls, now or again. There are several only while they compete. */
+    private final Set<ClientChannel> rivals = new LinkedHashSet<>();
+
     private @Nullable ClientChannel channel;
     private @Nullable String authorization;
     private boolean byHttp;
@@ -65,13 +72,17 @@ final class ReplicaConnection implements ClientChannel.Owner {
                 leaveOtherCell(call);
             }
         });
-        if (channel != null && Objects.equals(authorization, current)) {
+        if (!Objects.equals(authorization, current)) {
+            authorization = current;
+            forgetChannels();
+        }
+        if (channel != null) {
             channel.send(call, messages, promise);
         } else {
             ClientChannel opening = new ClientChannel(address, loop, settings, this);
             open.add(opening);
+            rivals.add(opening);
             channel = opening;
-            authorization = current;
             opening.send(call, messages, promise);
             dialer.dial(address, current, opening);
         }
@@ -81,7 +92,43 @@ final class ReplicaConnection implements ClientChannel.Owner {
     private void leaveOtherCell(Call refused) {
         refusedCellId = refused.headers().get(Call.CELL_ID);
         refusedNanos = loop.nanoTime();
+        forgetChannels();
+    }
+
+    private void forgetChannels() {
+        rivals.clear();
         channel = null;
+    }
+
+    /** Lets the next call open a further channel. */
+    void reopen() {
+        channel = null;
+    }
+
+    @Override
+    public void opened(ClientChannel ready) {
+        if (rivals.contains(ready)) {
+            channel = ready;
+            rivalsOf(ready).forEach(each -> each.giveWayTo(ready));
+        }
+    }
+
+    @Override
+    public void served(ClientChannel serving) {
+        if ((channel == serving && rivals.size() == 1) || !rivals.contains(serving)) {
+            return;
+        }
+        byHttp = false;
+        opened(serving);
+        for (ClientChannel loser : rivalsOf(serving)) {
+            rivals.remove(loser);
+            // Only after the reply, or its call would be repeated because its other attempt has failed.
+            loop.later(0, () -> loser.retire("has answered on another channel"));
+        }
+    }
+
+    private List<ClientChannel> rivalsOf(ClientChannel one) {
+        return rivals.stream().filter(each -> each != one).toList();
     }
 
     void close() {
@@ -91,7 +138,7 @@ final class ReplicaConnection implements ClientChannel.Owner {
     @Override
     public void over(ClientChannel ended, boolean atFault, String why) {
         open.remove(ended);
-        channel = channel == ended ? null : channel;
+        retired(ended);
         if (atFault) {
             byHttp = true;
             httpSinceNanos = loop.nanoTime();
@@ -102,6 +149,7 @@ final class ReplicaConnection implements ClientChannel.Owner {
 
     @Override
     public void retired(ClientChannel silent) {
+        rivals.remove(silent);
         channel = channel == silent ? null : channel;
     }
 

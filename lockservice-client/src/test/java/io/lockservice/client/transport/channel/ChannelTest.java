@@ -238,13 +238,22 @@ class ChannelTest {
     }
 
     @Test
+    void aLateCallDoesNotCostItsChannel() {
+        Future<Response> wait = await("/v1/locks/ls/local/x");
+        replica.hello(256, 1_024);
+        get("/v1/cell");
+        time.advanceMs(2_900);
+        keepAlive();
+        assertFalse(wait.isComplete());
+        assertEquals(1, replica.dialled.size());
+    }
+
+    @Test
     void aSilentChannelIsAskedAndReplacedAndItsWaitsGoElsewhereAtOnce() {
         Future<Response> wait = await("/v1/locks/ls/local/x");
         replica.hello(256, 1_024);
-        time.advanceMs(1_000);
-        replica.listener().heard();
+        time.advanceMs(2_999);
         Future<Response> call = get("/v1/cell");
-        time.advanceMs(249);
         assertEquals(0, replica.pings);
         time.advanceMs(1);
         assertEquals(1, replica.pings);
@@ -260,10 +269,12 @@ class ChannelTest {
 
     @Test
     void aReplacedChannelDeliversItsLastReplyAndCloses() {
-        Future<Response> call = get("/v1/cell");
+        await("/v1/locks/ls/local/x");
         replica.hello(256, 1_024);
         time.advanceMs(2_000);
-        answer(replica.requests().get(0));
+        Future<Response> call = get("/v1/cell");
+        time.advanceMs(2_000);
+        answer(replica.requests().get(1));
         assertTrue(call.succeeded());
         assertEquals(Wire.NORMAL, replica.closedWith);
     }
@@ -280,16 +291,13 @@ class ChannelTest {
     }
 
     @Test
-    void aRepeatedKeepAliveReplacesASilentChannelSoonAlsoAfterASlowStart() {
+    void aQuickReplyEndsThePatienceAfterASlowStart() {
         Future<Response> wait = await("/v1/locks/ls/local/x");
         time.advanceMs(900);
         replica.hello(256, 1_024);
-        time.advanceMs(100);
         get("/v1/cell");
         answer(replica.requests().get(1));
-        time.advanceMs(3_900);
-        keepAlive();
-        time.advanceMs(750);
+        time.advanceMs(3_000 + 750);
         assertTrue(wait.failed());
     }
 
@@ -298,7 +306,7 @@ class ChannelTest {
         get("/v1/cell");
         time.advanceMs(500);
         replica.hello(256, 1_024);
-        time.advanceMs(2_500 + 750);
+        time.advanceMs(2_500 + 2 * 500);
         assertEquals(Wire.NORMAL, replica.closedWith);
     }
 
@@ -506,7 +514,7 @@ class ChannelTest {
     }
 
     @Test
-    void isClosedAfterAMinuteWithoutCalls() {
+    void isClosedAfterHalfAMinuteWithoutCalls() {
         Future<Response> call = await("/v1/locks/ls/local/x");
         replica.hello(256, 1_024);
         for (int i = 0; i < 22; i++) {
@@ -515,7 +523,7 @@ class ChannelTest {
         }
         answer(replica.requests().get(0));
         assertTrue(call.succeeded());
-        time.advanceMs(59_000);
+        time.advanceMs(29_000);
         assertEquals(0, replica.closedWith);
         time.advanceMs(5_000);
         assertEquals(Wire.NORMAL, replica.closedWith);
