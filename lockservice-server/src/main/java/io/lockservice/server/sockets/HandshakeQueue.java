@@ -30,6 +30,9 @@ final class HandshakeQueue {
     /** The replica's loop is behind if it needs longer for a connection. That is a small part of the time between two heartbeats. */
     static final long BEHIND_NANOS = 40_000_000;
 
+    /** After a connection has needed longer, only {@link #AT_ONCE} may arrive. Keep-alives wait behind them and their first requests. */
+    static final long FAR_BEHIND_NANOS = 500_000_000;
+
     private static final long LONGEST_REST_NANOS = 250_000_000;
 
     /** The most handshakes that await their client's answer. Checking an answer costs much more than asking for it. */
@@ -50,6 +53,7 @@ final class HandshakeQueue {
     /** When each connection left that the replica's loop has yet to take over. */
     private final Deque<Long> arriving = new ArrayDeque<>();
 
+    private int mostArriving = ARRIVING;
     private int rests;
     private int unanswered;
     private int computations;
@@ -103,6 +107,7 @@ final class HandshakeQueue {
     /** The replica's loop has the oldest of them. If it was behind, a crowd leaves it the cores for as long again. */
     void takenOver() {
         long tookNanos = nanoClock.getAsLong() - arriving.remove();
+        mostArriving = tookNanos > FAR_BEHIND_NANOS ? AT_ONCE : Math.min(ARRIVING, mostArriving + 1);
         if (tookNanos > BEHIND_NANOS) {
             rests++;
             var unused = loop.schedule(this::rested, Math.min(tookNanos, LONGEST_REST_NANOS), TimeUnit.NANOSECONDS);
@@ -124,7 +129,7 @@ final class HandshakeQueue {
         boolean isCrowd = begun.size() + fresh.size() > ARRIVING;
         boolean isBehind =
                 rests > 0 || (!arriving.isEmpty() && nanoClock.getAsLong() - arriving.getFirst() > BEHIND_NANOS);
-        return arriving.size() < ARRIVING && !(isCrowd && isBehind);
+        return arriving.size() < mostArriving && !(isCrowd && isBehind);
     }
 
     private void plan() {

@@ -118,6 +118,23 @@ final class HandshakeQueueTest {
     }
 
     @Test
+    void aReplicaThatWasFarBehindGetsFewConnectionsUntilItIsQuickAgain() throws Exception {
+        loop.execute(() -> {
+            queue.handedOver();
+            nanos.addAndGet(HandshakeQueue.FAR_BEHIND_NANOS + 1);
+            queue.takenOver();
+        });
+        addCrowd(queue::handedOver);
+        for (int i = 0; i < HandshakeQueue.AT_ONCE; i++) {
+            assertEquals("step", done.take());
+        }
+        assertEquals(0, stepsSoFar());
+
+        loop.execute(queue::takenOver);
+        assertEquals(2, stepsSoFar());
+    }
+
+    @Test
     void silentClientsDelayFurtherHandshakesOnlyForAMoment() throws Exception {
         loop.execute(() -> {
             var unused = loop.schedule(() -> done.add("moment"), 50, TimeUnit.MILLISECONDS);
