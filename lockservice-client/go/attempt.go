@@ -56,6 +56,10 @@ func (a *attempt) isRefusedAs(code string) bool {
 	return errors.Is(a.err, &Error{Code: code})
 }
 
+func (a *attempt) metOverload() bool {
+	return a.isRefusedAs("overloaded") || a.isRefusedAs("rate-limited") || a.isRefusedAs("timed-out")
+}
+
 func (a *attempt) lacksLeader() bool {
 	return a.isRefusedAs("no-leader") || a.isRefusedAs("too-stale")
 }

@@ -40,8 +40,8 @@ type call struct {
 	lastAt map[*replica]*attempt
 	// awaited is the latest attempt, until any fails. While there is one, the next attempt is a hedge.
 	awaited *attempt
-	// isFree says that the next attempt needs no budget, and paid how many the budget has paid for.
-	isFree bool
+	// failed is the last attempt that has failed, and paid how many the budget has paid for.
+	failed *attempt
 	paid   float64
 
 	ended                    chan *attempt
@@ -58,7 +58,7 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	}
 	orDefault(&r.timeout, c.options.Timeout)
 	r.timeout = shorter(r.timeout, repeatable)
-	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true, isFree: true}
+	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true}
 	k.lastAt, k.open = map[*replica]*attempt{}, map[*attempt]bool{}
 	k.ended, k.over = make(chan *attempt), make(chan struct{})
 	if k.allowed = c.serving; r.isRelease {
@@ -219,6 +219,9 @@ func (k *call) isFinal(a *attempt) bool {
 	default:
 		k.overtake(a)
 		k.cell.served(a)
+		if !k.isKeepAlive {
+			k.cell.lastCall.stamp()
+		}
 		if k.isWrite {
 			k.cell.lastWrite.stamp()
 		}
@@ -240,8 +243,7 @@ func (k *call) stop() {
 
 func (k *call) retry(failed *attempt, pause time.Duration, isRejected bool) {
 	k.cell.failed(failed.replica)
-	k.awaited, k.asks = nil, k.asks && !(k.isPoll && k.Wait > 0)
-	k.isFree = !failed.isRefusedAs("overloaded") && !failed.isRefusedAs("rate-limited") && !failed.isRefusedAs("timed-out")
+	k.awaited, k.failed, k.asks = nil, failed, k.asks && !(k.isPoll && k.Wait > 0)
 	if k.failures++; k.failures >= len(k.order) {
 		// Credentials that have worked may be renewed in a moment. Others are wrong.
 		if isRejected && !k.cell.wasAccepted.Load() {

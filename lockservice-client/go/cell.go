@@ -93,9 +93,10 @@ type cell struct {
 	current     atomic.Pointer[replica]
 	roundTrip   atomic.Int64
 	wasAccepted atomic.Bool
-	lastWrite   instant
-	lastToken   atomic.Pointer[string]
-	lastTLS     atomic.Pointer[tls.Config]
+	// The last answer to any call but a keep-alive, and to a write.
+	lastCall, lastWrite instant
+	lastToken           atomic.Pointer[string]
+	lastTLS             atomic.Pointer[tls.Config]
 }
 
 func newCell(options Options) *cell {

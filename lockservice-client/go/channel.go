@@ -27,6 +27,10 @@ var (
 	channelHeader = regexp.MustCompile(`^(Lockservice-[\w-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type)$`)
 )
 
+func isKeepAlive(request *http.Request) bool {
+	return request.Method == "POST" && keepAlivePath.MatchString(request.URL.RequestURI())
+}
+
 func suitsChannel(request *http.Request) bool {
 	isUnusual := func(letter rune) bool { return letter < ' ' || letter > '~' }
 	for name, values := range request.Header {
@@ -169,7 +173,7 @@ func (c *channel) send(request *http.Request, reply *pendingReply) (id int64, er
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.lastID += 2
-	if m.ID = c.lastID; m.Method == "POST" && keepAlivePath.MatchString(m.Path) {
+	if m.ID = c.lastID; isKeepAlive(request) {
 		m.ID++
 	}
 	text := m.text()

@@ -23,11 +23,14 @@ const (
 type channels struct {
 	dialer *dialer
 
-	mutex     sync.Mutex
-	token     string
-	current   *channel
-	race      *race
+	mutex   sync.Mutex
+	token   string
+	current *channel
+	race    *race
+	// After an upgrade in vain, the next one waits for httpFor. httpWorks says that plain HTTP has served since.
+	httpFor   time.Duration
 	httpUntil time.Time
+	httpWorks bool
 }
 
 // A race has the connections that are being opened. The first that opens wins, and ends the others.
@@ -46,7 +49,7 @@ type opening struct {
 
 func (s *channels) exchange(a *attempt, request *http.Request, token string) (*Response, error) {
 	for ctx := request.Context(); ctx.Err() == nil; {
-		open, awaited := s.get(token)
+		open, awaited := s.get(token, isKeepAlive(request))
 		waits := awaited != nil && (open == nil || a.isInDoubt)
 		if waits {
 			select {
@@ -55,7 +58,7 @@ func (s *channels) exchange(a *attempt, request *http.Request, token string) (*R
 			case <-awaited.ctx.Done():
 			}
 			var err error
-			if open, err = s.result(awaited); err != nil {
+			if open, err = s.result(awaited, isKeepAlive(request)); err != nil {
 				return nil, err
 			}
 		}
@@ -70,30 +73,36 @@ func (s *channels) exchange(a *attempt, request *http.Request, token string) (*R
 	return nil, request.Context().Err()
 }
 
+// usable lets only keep-alives go on with a former token, so that a renewal costs no lock while handshakes are slow.
+func (s *channels) usable(isKeepAlive bool) *channel {
+	if s.current != nil && s.current.takesRequests() && (isKeepAlive || s.current.token == s.token) {
+		return s.current
+	}
+	return nil
+}
+
 // get returns the channel and the race for the next one. It returns neither if plain HTTP must do.
-func (s *channels) get(token string) (*channel, *race) {
+func (s *channels) get(token string, isKeepAlive bool) (*channel, *race) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	// A channel has the token of its upgrade.
-	if s.token = token; s.current != nil && (s.current.token != token || !s.current.takesRequests()) {
-		s.current.retire()
-		s.current = nil
-	}
-	if s.race == nil {
-		if s.current == nil && time.Now().After(s.httpUntil) {
+	if s.token = token; s.race == nil {
+		if s.usable(false) == nil && !time.Now().Before(s.httpUntil) {
 			s.open()
 		}
 	} else if newest := s.race.newest; !newest.isConnected.Load() && since(newest.started) >= shortestSpacing {
 		// A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
 		s.open()
 	}
-	return s.current, s.race
+	if s.httpWorks {
+		return s.usable(isKeepAlive), nil
+	}
+	return s.usable(isKeepAlive), s.race
 }
 
-func (s *channels) result(ended *race) (*channel, error) {
+func (s *channels) result(ended *race, isKeepAlive bool) (*channel, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	return s.current, ended.err
+	return s.usable(isKeepAlive), ended.err
 }
 
 // replace opens another connection, unless the silent channel has a successor already.
@@ -105,11 +114,13 @@ func (s *channels) replace(silent *channel) {
 	}
 }
 
-// confirm keeps a channel that has served a call, because it was only busy.
+// confirm keeps a channel that has served a call, because it was only busy. nil stands for plain HTTP.
 func (s *channels) confirm(served *channel) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.race != nil && served != nil && served == s.current {
+	if served == nil {
+		s.httpWorks = s.httpFor > 0 && s.usable(false) == nil
+	} else if s.race != nil && served == s.usable(false) {
 		s.endRace(nil)
 	}
 }
@@ -136,10 +147,14 @@ func (s *channels) open() {
 			opened.retire()
 		case opened != nil:
 			s.current.retire()
-			s.current = opened
+			s.current, s.httpFor, s.httpUntil, s.httpWorks = opened, 0, time.Time{}, false
 			s.endRace(nil)
-		case o == r.newest:
-			s.httpUntil = time.Now().Add(httpFor)
+		case o == r.newest || err == nil:
+			if s.httpWorks {
+				// Only upgrades fail there, so they become rarer.
+				httpFor = longer(httpFor, shorter(2*s.httpFor, afterRefusal))
+			}
+			s.httpFor, s.httpUntil, s.httpWorks = httpFor, time.Now().Add(httpFor), false
 			s.endRace(err)
 		}
 	}()

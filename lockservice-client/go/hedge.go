@@ -17,7 +17,8 @@ func (k *call) ask() {
 			k.cell.own.missed(a.replica.address)
 		}
 	}
-	isFree := k.isFree
+	// A burst of calls must not pause while the cell serves some of them.
+	isFree := k.failed == nil || !k.failed.metOverload() || k.cell.lastCall.get().After(k.failed.started)
 	if a := k.awaited; a != nil {
 		if isFree = a.started.Before(a.replica.overtaken.get()); !isFree && k.isOnlyBusy(a) {
 			return
@@ -36,7 +37,7 @@ func (k *call) ask() {
 		next.replace(earlier, len(k.order))
 	}
 	a := k.start(next, isInDoubt)
-	k.lastAt[next], k.awaited, k.isFree, k.pausedUntil = a, a, false, 0
+	k.lastAt[next], k.awaited, k.pausedUntil = a, a, 0
 	if k.due = now + a.hold + k.pace.late(); k.isPoll && !k.isKeepAlive && a.wait > 0 {
 		k.due = now + a.hold + k.pace.moment()
 	}

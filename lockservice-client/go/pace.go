@@ -45,7 +45,7 @@ func (p pace) overdue() time.Duration {
 // again is the time until a call asks a silent address again. A client with few addresses has little else to try.
 func (p pace) again(addresses int) time.Duration {
 	if p.isKeepAlive {
-		return p.about(time.Duration(addresses) * time.Second / 2)
+		return shorter(p.about(time.Duration(addresses)*time.Second/2), p.timeout/4)
 	}
 	return p.about(time.Duration(addresses) * time.Second)
 }

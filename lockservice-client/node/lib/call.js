@@ -176,6 +176,7 @@ class Call {
         this.#hedging.answered(attempt);
         this.#cell.served(attempt);
         this.#options.onAnswer?.(attempt.elapsed);
+        if (!this.#options.isKeepAlive) this.#cell.sinceCallMs = stopwatch();
         if (this.#isWrite) this.#cell.sinceWriteMs = stopwatch();
         if (!refusal || !this.#isWrite || !OF_ONE_ATTEMPT.test(`${status} ${refusal.code}`)) return refusal ?? outcome;
         this.#refusal = refusal;

@@ -61,6 +61,8 @@ class Cell {
     budget = new Budget();
     /** How long answers have lately taken. */
     roundTripMs = 0;
+    /** The time since the answer to any call but a keep-alive, and to a write. */
+    sinceCallMs = stopwatch();
     sinceWriteMs = stopwatch();
     wasAccepted = false;
     /** How many sessions outside a queue have a keep-alive that waits at the cell. */

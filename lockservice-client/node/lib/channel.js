@@ -17,7 +17,8 @@ const IDLE_MS = 30_000;
 /** A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line. */
 const LARGEST_BODY = 16_384;
 
-const KEEP_ALIVE = /^POST \/v1\/sessions\/[^/?]+\/keepalive$/;
+/** @param {Request} request */
+const isKeepAlive = ({ method, path }) => method === 'POST' && /^\/v1\/sessions\/[^/?]+\/keepalive$/.test(path);
 
 /** Any other header may mean something else on a channel. */
 const HEADER = /^(lockservice-[\w-]+|if-(none-)?match|idempotency-key|accept|content-type)$/;
@@ -100,7 +101,7 @@ class Channel {
     /** @param {Exchange} exchange */
     send(exchange) {
         const { body, ...head } = exchange.request;
-        const id = (this.#lastId += 2) + Number(KEEP_ALIVE.test(`${head.method} ${head.path}`));
+        const id = (this.#lastId += 2) + Number(isKeepAlive(exchange.request));
         const text = Buffer.from(JSON.stringify({ id, ...head, base64: body.toString('base64') || undefined }));
         const { maxRequests, windowBytes } = this.#limits;
         const isFull = this.#requests >= maxRequests || this.#sentBytes + text.length > windowBytes;
@@ -159,4 +160,4 @@ class Channel {
     }
 }
 
-module.exports = { Channel, IDLE_MS, suitsChannel };
+module.exports = { Channel, IDLE_MS, isKeepAlive, suitsChannel };

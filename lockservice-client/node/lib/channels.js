@@ -1,7 +1,7 @@
 'use strict';
 // Opens the channel to one address when an attempt needs it, and replaces it when it is silent.
 
-const { Channel } = require('./channel.js');
+const { Channel, isKeepAlive } = require('./channel.js');
 const { stopwatch } = require('./clock.js');
 const { upgrade } = require('./websocket.js');
 
@@ -32,7 +32,11 @@ class Channels {
     #race = [];
     /** @type {Set<Exchange>} */
     #waiting = new Set();
+    #credentials = '';
+    /** How long the next upgrade waits after one in vain, and whether plain HTTP has served since. */
+    #httpForMs = 0;
     #httpUntilMs = 0;
+    #httpWorks = false;
 
     /** @param {import('./settings.js').Settings} settings @param {import('./pool.js').Pool} pool */
     constructor(settings, pool) {
@@ -40,13 +44,15 @@ class Channels {
         this.#pool = pool;
     }
 
-    #usable() {
-        return this.#current?.isRetired ? undefined : this.#current;
+    /** Only keep-alives go on with former credentials, so that a renewal costs no lock while handshakes are slow. @param {Exchange} [exchange] */
+    #usable(exchange) {
+        const fits = this.#current?.credentials === this.#credentials || (exchange && isKeepAlive(exchange.request));
+        return fits && !this.#current?.isRetired ? this.#current : undefined;
     }
 
     /** @param {Exchange} exchange */
     send(exchange) {
-        if (this.#current && this.#current.credentials !== this.#settings.credentials()) this.#current.retire();
+        this.#credentials = this.#settings.credentials();
         const newest = this.#race.at(-1);
         if (!newest) {
             if (!this.#usable() && performance.now() >= this.#httpUntilMs) this.#open();
@@ -54,7 +60,8 @@ class Channels {
             // A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
             this.#open();
         }
-        if (this.#race.length === 0 || (this.#usable() && !exchange.attempt.isInDoubt)) return this.#pass(exchange);
+        const hasWay = this.#httpWorks || (this.#usable(exchange) && !exchange.attempt.isInDoubt);
+        if (this.#race.length === 0 || hasWay) return this.#pass(exchange);
         this.#waiting.add(exchange);
         exchange.attempt.withdraw = () => {
             this.#waiting.delete(exchange);
@@ -67,7 +74,7 @@ class Channels {
 
     /** @param {Exchange} exchange */
     #pass(exchange) {
-        const channel = this.#usable();
+        const channel = this.#usable(exchange);
         if (channel) channel.send(exchange);
         else exchange.byHttp();
     }
@@ -77,9 +84,10 @@ class Channels {
         if (this.#race.length > 0 || (silent && silent === this.#current)) this.#open();
     }
 
-    /** Keeps a channel that has served a call, because it was only busy. @param {Channel | undefined} served */
+    /** Keeps a channel that has served a call, because it was only busy. @param {Channel | undefined} served none stands for plain HTTP */
     confirm(served) {
-        if (served && served === this.#usable()) this.#endRace();
+        if (!served) this.#httpWorks = this.#httpForMs > 0 && !this.#usable();
+        else if (served === this.#usable()) this.#endRace();
     }
 
     close() {
@@ -108,10 +116,16 @@ class Channels {
     /** @param {Opening} opening @param {Error | number} outcome for how long to use plain HTTP, or an error that would also stop that */
     #failed(opening, outcome, isRejected = false) {
         if (!this.#race.includes(opening)) return;
-        if (opening !== this.#race.at(-1)) return this.#drop(opening);
-        if (typeof outcome !== 'number') return this.#endRace(outcome, isRejected);
-        this.#httpUntilMs = performance.now() + outcome;
-        this.#endRace();
+        const [httpMs, error] = typeof outcome === 'number' ? [outcome] : [0, outcome];
+        if (error && opening !== this.#race.at(-1)) return this.#drop(opening);
+        // If only upgrades fail there, they become rarer.
+        this.#useHttpFor(Math.max(httpMs, this.#httpWorks ? Math.min(2 * this.#httpForMs, AFTER_REFUSAL_MS) : 0));
+        this.#endRace(error, isRejected);
+    }
+
+    /** @param {number} ms */
+    #useHttpFor(ms) {
+        [this.#httpForMs, this.#httpUntilMs, this.#httpWorks] = [ms, performance.now() + ms, false];
     }
 
     #open() {
@@ -153,6 +167,7 @@ class Channels {
         this.#drop(opening, true);
         this.#current?.retire();
         this.#current = channel;
+        this.#useHttpFor(0);
         this.#endRace();
     }
 }

@@ -15,7 +15,7 @@ class Hedging {
     /** The latest attempt, until any fails. While there is one, the next attempt is a hedge. @type {Attempt | undefined} */
     #awaited;
     /** Whether the attempt after a failure needs no budget. */
-    #isFree = true;
+    #isFree = () => true;
     #paid = 0;
     #pausedUntilMs = 0;
 
@@ -33,7 +33,7 @@ class Hedging {
             if (each.lateByMs() >= 3 * this.#pace.momentMs()) this.#cell.own.missed(each.replica.address);
         }
         const late = this.#awaited;
-        const isFree = late ? late.replica.sinceOvertakenMs() < late.elapsed() : this.#isFree;
+        const isFree = late ? late.replica.sinceOvertakenMs() < late.elapsed() : this.#isFree();
         if (late && !isFree && this.#isOnlyBusy(late)) return undefined;
         const replica = this.#choose();
         if (!replica || !(isFree || this.#pay(leftMs))) return undefined;
@@ -90,7 +90,9 @@ class Hedging {
     /** @param {Attempt} attempt */
     failed(attempt) {
         this.#awaited = undefined;
-        this.#isFree = !['overloaded', 'rate-limited', 'timed-out'].includes(attempt.code);
+        const metOverload = ['overloaded', 'rate-limited', 'timed-out'].includes(attempt.code);
+        // A burst of calls must not pause while the cell serves some of them.
+        this.#isFree = () => !metOverload || this.#cell.sinceCallMs() < attempt.elapsed();
     }
 
     /** Marks the replicas that stayed silent while a later attempt got its answer. Leaving them is free. @param {Attempt} winner */

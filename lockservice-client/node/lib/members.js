@@ -49,6 +49,7 @@ class Members {
         const hosts = replicas.map(({ host, http }) => `${isIPv6(host) ? `[${host}]` : host}:${http}`);
         this.#listed = new Set(hosts.map((each) => new URL(`${given[0].protocol}//${each}`).origin));
         const gone = this.usable.slice(given.length).filter((each) => !this.lists(each));
+        gone.forEach((each) => each.close());
         this.#listed.forEach((each) => prepare(new URL(each)));
         this.#use(this.usable.filter((each) => !gone.includes(each)));
     }

@@ -38,9 +38,17 @@ function lookUp(host) {
 /** @param {URL} address */
 const hostOf = (address) => address.hostname.replace(/[[\]]/g, '');
 
-/** Looks up a host in the background, before a failover needs it. @param {URL} address */
+let preparing = Promise.resolve();
+
+/** Looks up a host before a failover needs it. A lookup keeps the program running, so it may end between two. @param {URL} address */
 function prepare(address) {
-    if (!last.has(hostOf(address))) ask(hostOf(address));
+    const host = hostOf(address);
+    if (last.has(host)) return;
+    last.set(host, []);
+    preparing = preparing.then(async () => {
+        await setTimeout(10, undefined, { ref: false });
+        await Promise.allSettled([ask(host)]);
+    });
 }
 
 /** The options for a connection. `turn` says with which of the host's IP addresses it begins. @param {URL} address */

@@ -43,7 +43,8 @@ class Pace {
 
     /** The time until a call asks a silent address again. A client with few addresses has little else to try. @param {number} addresses */
     againMs(addresses) {
-        return this.#about(addresses * (this.isKeepAlive ? 500 : 1_000));
+        if (this.isKeepAlive) return Math.min(this.#about(addresses * 500), this.#timeoutMs / 4);
+        return this.#about(addresses * 1_000);
     }
 
     /** How long an attempt waits for an empty budget. The timeout of a keep-alive is the lease. */

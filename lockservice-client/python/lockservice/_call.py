@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import math
 import os
 import ssl
 import threading
@@ -44,6 +45,8 @@ class Timing:
 
     timeout: float
     wait: float = 0
+    # The caller may give up after this time, so no pause may take all of it.
+    patience: float = math.inf
     # The call adds a poll's waitMs, and a hedge of it does not wait. If it fails before that, its caller pauses.
     is_poll: bool = False
     is_keep_alive: bool = False
@@ -126,7 +129,7 @@ class Call:
         timing, is_first = self._timing, not self._open and not self._failures
         if not is_first:
             self._look_further()
-        if not (replica := self._hedging.next(self._deadline - self._now())):
+        if not (replica := self._hedging.next(min(self._deadline, timing.patience) - self._now())):
             self._due = self._now() + _LOOK_AGAIN_SECONDS
             return
         if timing.is_poll and not is_first:
@@ -235,6 +238,8 @@ class Call:
         self._replicas.served(replica, attempt)
         if self._timing.on_answer:
             self._timing.on_answer(attempt.started)
+        if not self._timing.is_keep_alive:
+            self._replicas.last_call = Stopwatch()
         if self._is_write:
             self._replicas.last_write = Stopwatch()
 

@@ -25,6 +25,10 @@ _TARGET = re.compile("(GET|PUT|POST|PATCH|DELETE) /v1/(?!.*push=)[!-~]*")
 _HEADER = re.compile(r"(Lockservice-[A-Za-z-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type)\n[ -~]+")
 
 
+def is_keep_alive(request: Request) -> bool:
+    return bool(_KEEP_ALIVE.fullmatch(f"{request.method} {request.path}"))
+
+
 def suits_channel(request: Request) -> bool:
     return (
         len(request.body or b"") <= _LARGEST_BODY
@@ -92,7 +96,7 @@ class Channel:
     def send(self, attempt: Attempt) -> None:
         method, path, body, headers, _ = attempt.request
         self._last_id += 2
-        number = self._last_id + bool(_KEEP_ALIVE.fullmatch(f"{method} {path}"))
+        number = self._last_id + is_keep_alive(attempt.request)
         content = {"base64": b64encode(body).decode()} if body else {}
         text = json.dumps({"id": number, "method": method, "path": path, "headers": headers, **content}).encode()
         limits = self._limits

@@ -13,7 +13,7 @@ from typing import Union
 from weakref import WeakSet
 
 from ._attempt import Attempt, NotSent
-from ._channel import Channel
+from ._channel import Channel, is_keep_alive
 from ._clock import Stopwatch
 from ._dialer import Dialer
 from ._loop import own_loop
@@ -42,34 +42,46 @@ class _Opening:
 
 
 class Channels:
-    """Belongs to one process. Its public methods run on `loop`, and each opening in a thread of its own."""
+    """Belongs to one process. Its properties suit any thread. Its methods run on `loop`, but for `_connect`."""
 
     def __init__(self, dialer: Dialer, timeout: float) -> None:
         self.loop = own_loop()
-        # Any thread may read these two. The first of the race that opens wins, and ends the others.
-        self.http_until = 0.0
-        self.race: list[_Opening] = []
+        # The first of the race that opens wins, and ends the others.
+        self._race: list[_Opening] = []
+        self._use_http_for(0)
         self._dialer, self._timeout = dialer, timeout
         self._token: str | None = None
         self._current: Channel | None = None
         self._all: WeakSet[Channel] = WeakSet()
         self._waiting: list[Attempt] = []
 
-    def _usable(self) -> Channel | None:
-        return self._current if self._current and not self._current.is_retired else None
+    def _use_http_for(self, seconds: int) -> None:
+        """The next upgrade waits for so long. `_http_works` then says that plain HTTP has served since."""
+        self._http_for, self._http_until, self._http_works = seconds, time.monotonic() + seconds, False
+
+    @property
+    def needs_http(self) -> bool:
+        return self.loop.is_stalled() or (time.monotonic() < self._http_until and not self._usable())
+
+    @property
+    def needs_confirmation(self) -> bool:
+        return bool(self._race) or (self._http_for > 0 and not self._http_works)
+
+    def _usable(self, attempt: Attempt | None = None) -> Channel | None:
+        """Only keep-alives go on with a former token, so that a renewal costs no lock while handshakes are slow."""
+        if not (channel := self._current) or channel.is_retired:
+            return None
+        return channel if channel.token == self._token or (attempt and is_keep_alive(attempt.request)) else None
 
     def send(self, attempt: Attempt) -> None:
         self._token = attempt.request.token
-        # A channel has the token of its upgrade.
-        if self._current and self._current.token != self._token:
-            self._current.retire()
-        if not self.race:
-            if not self._usable() and time.monotonic() >= self.http_until:
+        if not self._race:
+            if not self._usable() and time.monotonic() >= self._http_until:
                 self._open()
-        elif not self.race[-1].handle and self.race[-1].started.elapsed() >= SPACING_SECONDS:
+        elif not self._race[-1].handle and self._race[-1].started.elapsed() >= SPACING_SECONDS:
             # A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
             self._open()
-        if self.race and (attempt.is_in_doubt or not self._usable()):
+        if self._race and not self._http_works and (attempt.is_in_doubt or not self._usable(attempt)):
             self._waiting = [each for each in self._waiting if each.is_wanted] + [attempt]
         else:
             self._pass(attempt)
@@ -77,19 +89,21 @@ class Channels:
     def _pass(self, attempt: Attempt) -> None:
         if attempt.left() < 0.01:
             attempt.end(NotSent("timed out"))
-        elif channel := self._usable():
+        elif channel := self._usable(attempt):
             channel.send(attempt)
         else:
             attempt.end(None)
 
     def replace(self, silent: object) -> None:
         """Opens another connection, unless the silent channel has a successor already."""
-        if self.race or (silent and silent is self._current):
+        if self._race or (silent and silent is self._current):
             self._open()
 
     def confirm(self, served: object) -> None:
-        """Keeps a channel that has served a call, because it was only busy."""
-        if served and served is self._usable():
+        """Keeps a channel that has served a call, because it was only busy. None stands for plain HTTP."""
+        if not served:
+            self._http_works = self._http_for > 0 and not self._usable()
+        elif served is self._usable():
             self._end_race()
 
     def close(self) -> None:
@@ -98,7 +112,7 @@ class Channels:
             each.close("the client has left this replica")
 
     def _end_race(self, error: Exception | None = None) -> None:
-        race, waiting, self.race, self._waiting = self.race, self._waiting, [], []
+        race, waiting, self._race, self._waiting = self._race, self._waiting, [], []
         for opening in race:
             if opening.handle:
                 hang_up(opening.handle)
@@ -110,7 +124,7 @@ class Channels:
 
     def _open(self) -> None:
         opening = _Opening(self._token)
-        self.race.append(opening)
+        self._race.append(opening)
         try:
             threading.Thread(target=self._connect, args=(opening,), name="lockservice-connect", daemon=True).start()
         except RuntimeError:
@@ -120,23 +134,24 @@ class Channels:
     def _ended(self, opening: _Opening, result: _Result) -> None:
         if opening.handle:
             opening.handle.close()
-        if opening not in self.race:
+        if opening not in self._race:
             if isinstance(result, tuple):
                 hang_up(result[0].line)
             return
-        is_newest = opening is self.race[-1]
-        self.race.remove(opening)
+        is_newest = opening is self._race[-1]
+        self._race.remove(opening)
         if isinstance(result, tuple):
             if self._current:
                 self._current.retire()
             self._current = Channel(self.loop, *result, opening.token, self._timeout)
             self._all.add(self._current)
+            self._use_http_for(0)
             self._end_race()
-        elif is_newest and isinstance(result, Exception):
-            self._end_race(result)
-        elif is_newest and isinstance(result, int):
-            self.http_until = 0 if self._usable() else time.monotonic() + result
-            self._end_race()
+        elif is_newest or isinstance(result, int):
+            # If only upgrades fail there, they become rarer.
+            least = min(2 * self._http_for, _AFTER_REFUSAL_SECONDS) if self._http_works else 0
+            self._use_http_for(max(least, result if isinstance(result, int) else 0))
+            self._end_race(None if isinstance(result, int) else result)
 
     def _connect(self, opening: _Opening) -> None:
         limit = max(10, min(self._timeout, 60))
@@ -145,7 +160,7 @@ class Channels:
             with ExitStack() as unless_open:
                 line = unless_open.enter_context(self._dialer.connect(limit)[0])
                 opening.handle = line.dup()
-                if opening in self.race:
+                if opening in self._race:
                     line = unless_open.enter_context(self._dialer.secure(line, limit))
                     result = self._upgrade(WebSocket(line), opening.token)
                 if isinstance(result, tuple):

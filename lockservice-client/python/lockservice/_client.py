@@ -6,6 +6,7 @@ import builtins
 import inspect
 import os
 import sys
+import weakref
 from collections.abc import Callable, Coroutine, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import Any, overload
@@ -81,8 +82,10 @@ class Client:
         self._cell = Cell(Replicas(replicas, identity, pinned_id(cell_id), channel, timeout), timeout)
         program = os.path.basename(sys.argv[0]) if sys.argv else ""
         self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease)
+        # The program may drop the client without a close. At the exit, releases still need the cell.
+        weakref.finalize(self._sessions, self._cell.stop).atexit = False
         if discover_replicas or len(replicas) > 1:
-            self._cell.on_reached = Discovery(self._cell, self._sessions, discover_replicas).start
+            self._cell.on_reached = Discovery(self._cell, discover_replicas).start
 
     def lock(
         self, name: str, *, wait: float | None = None, shared: bool = False, note: str = "", lock_delay: float = 0

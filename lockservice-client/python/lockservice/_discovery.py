@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import threading
-import weakref
 from contextlib import suppress
 from urllib.parse import quote
 
@@ -28,12 +27,11 @@ _REFUSED_SECONDS = 60
 
 
 class Discovery:
-    """Ends with the client's calls, or when the program has dropped `owner` without a close."""
+    """Ends with the client's calls, or when the program has dropped the client without a close."""
 
-    def __init__(self, cell: Cell, owner: object, learns: bool) -> None:
+    def __init__(self, cell: Cell, learns: bool) -> None:
         self._learns = learns
         self._cell = cell
-        self._owner = weakref.ref(owner)
         self._by_process: dict[int, threading.Thread] = {}
 
     def start(self) -> None:
@@ -46,7 +44,7 @@ class Discovery:
                     thread.start()
 
     def _is_over(self) -> bool:
-        return self._cell.refuses_calls or self._owner() is None
+        return self._cell.refuses_calls or self._cell.is_stopped
 
     def _go_back(self) -> None:
         """Returns to the first given address that serves, because the others may be far, or meant for other clients."""
@@ -96,5 +94,3 @@ class Discovery:
                 query, seconds = f"?known={quote(page['tag'])}", 0.1
             except (Error, ValueError, KeyError) as error:
                 query, seconds = "", spread() + (_PAUSE_SECONDS if cell.is_temporary(error) else _REFUSED_SECONDS)
-        if self._owner() is None:
-            cell.stop()

@@ -20,8 +20,8 @@ class Hedging:
         self._last_at: dict[Replica, Attempt] = {}
         # Where the latest attempt went, until any fails. Meanwhile the next attempt is a hedge.
         self._awaited: Replica | None = None
-        # The attempt after a failure needs no budget.
-        self._is_free = True
+        # The last attempt that has failed, if the cell was too busy for it.
+        self._refused: Attempt | None = None
         self._paid = 0
         self._paused_until = 0.0
 
@@ -33,11 +33,15 @@ class Hedging:
             if attempt.late_by() >= 3 * self._pace.moment():
                 self._replicas.own.missed(replica.address)
         late = self._awaited
-        is_free = late.since_overtaken() < self._last_at[late].started.elapsed() if late else self._is_free
+        is_free = late.since_overtaken() < self._last_at[late].started.elapsed() if late else self._is_retry_free()
         if late and not is_free and self._is_only_busy(late):
             return None
         chosen = self._choose()
         return chosen if chosen and (is_free or self._pay(left)) else None
+
+    def _is_retry_free(self) -> bool:
+        """A burst of calls must not pause while the cell serves some of them."""
+        return not self._refused or self._replicas.last_call.elapsed() < self._refused.started.elapsed()
 
     def _is_only_busy(self, replica: Replica) -> bool:
         """Whether the answers to other calls explain why the attempt there is late."""
@@ -83,7 +87,8 @@ class Hedging:
         return is_in_vain and replica.silence() >= self._pace.again(len(self.order))
 
     def failed(self, attempt: Attempt) -> None:
-        self._awaited, self._is_free = None, attempt.code not in ("overloaded", "rate-limited", "timed-out")
+        self._awaited = None
+        self._refused = attempt if attempt.code in ("overloaded", "rate-limited", "timed-out") else None
 
     def answered(self, winner: Attempt, at: Replica) -> None:
         """Marks the replicas that stayed silent while a later attempt got its answer. Leaving them is free."""

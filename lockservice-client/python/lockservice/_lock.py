@@ -10,6 +10,7 @@ import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+from ._call import Timing
 from ._cell import BRIEF_SECONDS, path_of
 from ._clock import Stopwatch, backoff, pause
 from ._errors import Closed, Error, LockHeld, LockLost, NotFound, OutcomeUnknown, SessionExpired, Unavailable, advise
@@ -119,6 +120,9 @@ class Lock:
     def _is_over(self) -> bool:
         return self._is_released or self._sessions.is_closing() or self._sessions.cell.is_overdue(self._late())
 
+    def _timing(self) -> Timing:
+        return Timing(self._sessions.cell.timeout, patience=max(0, self._left()) + BRIEF_SECONDS)
+
     def _check_wanted(self) -> None:
         self._sessions.check_open()
         if self._is_released:
@@ -128,14 +132,14 @@ class Lock:
         if self._session is None or self._session._is_over:
             if self._session:
                 self._session._close(0)
-            self._session = self._sessions.open(None, self._is_over)
+            self._session = self._sessions.open(None, self._is_over, self._timing())
             self._check_wanted()
         session = self._session
         session._was_granted = False
         # The queue entry stays after this request, and a keep-alive brings the news of the grant.
         queued = {"waitMs": 1, "keepPlace": True} if self._left() > 0 else {}
         fields, headers = {**self._fields, **queued}, {"Lockservice-Session": session.id}
-        response = self._sessions.cell.request("PUT", self._path, fields, headers, None, self._is_over)
+        response = self._sessions.cell.request("PUT", self._path, fields, headers, self._timing(), self._is_over)
         if response.status == 202:
             session._is_queued = True
             session._notify()

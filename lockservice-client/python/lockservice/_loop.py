@@ -19,7 +19,8 @@ from contextlib import suppress
 # A child process would share an epoll with its parent.
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
-_SWEEP_SECONDS = 1
+_SWEEP_SECONDS = 0.5
+_STALL_SECONDS = 1
 
 
 class Loop:
@@ -27,6 +28,7 @@ class Loop:
         # The data of each socket has `transfer` for when it is ready, and `sweep` to end what has run out of time.
         self.selector: selectors.BaseSelector = Selector()
         self._tasks: deque[Callable[[], None]] = deque()
+        self._moved = time.monotonic()
         self._bell, self._ear = socket.socketpair()
         self._bell.setblocking(False)
         self.selector.register(self._ear, selectors.EVENT_READ, self)
@@ -38,10 +40,14 @@ class Loop:
         with suppress(BlockingIOError):
             self._bell.send(b"!")
 
+    def is_stalled(self) -> bool:
+        """The garbage collector can run a program's finalizer on this thread, which may then wait for a call."""
+        return time.monotonic() - self._moved > _STALL_SECONDS
+
     def transfer(self) -> None:
         self._ear.recv(4_096)
         while self._tasks:
-            _guarded(self._tasks.popleft())
+            self._step(self._tasks.popleft())
 
     def sweep(self) -> None:
         pass
@@ -50,18 +56,18 @@ class Loop:
         swept = time.monotonic()
         while True:
             for key, _ in self.selector.select(_SWEEP_SECONDS):
-                _guarded(key.data.transfer)
+                self._step(key.data.transfer)
             if time.monotonic() - swept >= _SWEEP_SECONDS:
                 swept = time.monotonic()
                 for key in list(self.selector.get_map().values()):
-                    _guarded(key.data.sweep)
+                    self._step(key.data.sweep)
 
-
-def _guarded(step: Callable[[], None]) -> None:
-    try:
-        step()
-    except Exception:
-        logging.getLogger("lockservice").exception("a channel has failed; please report this")
+    def _step(self, step: Callable[[], None]) -> None:
+        self._moved = time.monotonic()
+        try:
+            step()
+        except Exception:
+            logging.getLogger("lockservice").exception("a channel has failed; please report this")
 
 
 _loops: dict[int, Loop] = {}

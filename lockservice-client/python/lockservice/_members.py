@@ -51,7 +51,7 @@ class Members:
         for address in self.listed:
             prepare(address.host)
         for gone in self._learnt.copy().keys() - self.listed.keys():
-            self._learnt.pop(gone).connections.close()
+            self._learnt.pop(gone).close()
         self._tell_own_cell()
 
     def check_new(self, is_over: Callable[[], bool]) -> None:

@@ -30,7 +30,7 @@ class Pace:
 
     def again(self, addresses: int) -> float:
         """The time until a call asks a silent address again. A client with few addresses has little else to try."""
-        return self._about(addresses / 2 if self.is_keep_alive else addresses)
+        return min(self._about(addresses / 2), self._timeout / 4) if self.is_keep_alive else self._about(addresses)
 
     def pause(self) -> float:
         """How long an attempt waits for an empty budget. The timeout of a keep-alive is the lease."""

@@ -41,14 +41,14 @@ class Replica:
             with suppress(RuntimeError, OSError):
                 self._by_process.setdefault(os.getpid(), Channels(self.dialer, self._timeout))
         channels = self._by_process.get(os.getpid())
-        if not channels or time.monotonic() < channels.http_until or not suits_channel(attempt.request):
+        if not channels or channels.needs_http or not suits_channel(attempt.request):
             return False
         channels.loop.post(partial(channels.send, attempt))
         return True
 
     def served(self, attempt: Attempt) -> None:
         self.silence, self.is_hedged, self._first_replaced = Stopwatch().elapsed, False, 0
-        if (channels := self._by_process.get(os.getpid())) and channels.race:
+        if (channels := self._by_process.get(os.getpid())) and channels.needs_confirmation:
             channels.loop.post(partial(channels.confirm, attempt.channel))
 
     def replace(self, silent: Attempt, addresses: int) -> None:

@@ -72,13 +72,17 @@ class Sessions:
         if self.is_closing():
             raise Closed("closed", "this client is closed")
 
-    def open(self, name: str | None = None, is_over: Callable[[], bool] | None = None) -> Session:
+    def open(
+        self, name: str | None = None, is_over: Callable[[], bool] | None = None, timing: Timing | None = None
+    ) -> Session:
         self.check_open()
         host = re.sub("[^!-~]", "", socket.gethostname())[:64] or "unknown"
         fields = {"client": (name or self._name)[:128], "leaseMs": round(self.lease * 1000)}
         sent = Stopwatch()
         try:
-            opened = self.cell.request("POST", "/v1/sessions", fields, {"Lockservice-Host": host}, None, is_over).json()
+            opened = self.cell.request(
+                "POST", "/v1/sessions", fields, {"Lockservice-Host": host}, timing, is_over
+            ).json()
         except OutcomeUnknown as error:
             self.check_open()
             raise Unavailable("unavailable", f"no session was opened: {error.__cause__}") from error

@@ -14,10 +14,12 @@ import time
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from queue import SimpleQueue
 from typing import Any
 from unittest.mock import patch
 
 import lockservice
+from lockservice._loop import own_loop
 
 
 class CellTest(unittest.TestCase):
@@ -321,6 +323,11 @@ class PythonTest(CellTest):
                     while f"Bearer {change.__name__}".encode() not in upgrade:
                         with server.accept()[0] as line:
                             upgrade = line.recv(4_096)
+
+    def test_a_finalizer_on_the_thread_of_the_channels_can_call(self) -> None:
+        answers: SimpleQueue[object] = SimpleQueue()
+        own_loop().post(lambda: answers.put(self.client.leader(self.name)))
+        self.assertIsNone(answers.get(timeout=60))
 
     def test_a_timeout_may_be_endless(self) -> None:
         with lockservice.Client(timeout=float("inf")) as client, client.lock(self.name, note="me"):

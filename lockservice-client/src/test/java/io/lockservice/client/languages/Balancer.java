@@ -28,6 +28,7 @@ final class Balancer implements AutoCloseable {
     private final Set<NetSocket> deaf = ConcurrentHashMap.newKeySet();
     private List<String> urls;
     private int accepted;
+    private boolean stalls;
     private volatile long delayMs;
     private volatile boolean hasResumed;
     private volatile boolean isSilent;
@@ -68,6 +69,11 @@ final class Balancer implements AutoCloseable {
         deaf.addAll(connections);
     }
 
+    /** New connections get no replies. The present ones work. */
+    synchronized void stallNewConnections() {
+        stalls = true;
+    }
+
     boolean hasResumedTls() {
         return hasResumed;
     }
@@ -93,6 +99,9 @@ final class Balancer implements AutoCloseable {
         }
         URI replica = URI.create(urls.get(connections.size() % urls.size()));
         connections.add(in.pause());
+        if (stalls) {
+            deaf.add(in);
+        }
         client.connect(replica.getPort(), replica.getHost())
                 .onFailure(down -> in.close())
                 .onSuccess(out -> {

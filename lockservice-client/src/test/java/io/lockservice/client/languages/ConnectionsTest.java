@@ -159,6 +159,19 @@ class ConnectionsTest {
     }
 
     @Test
+    void aSlowRefusalOfTheUpgradeLeadsToPlainHttp() throws Exception {
+        try (Relay refusing = new Relay(cell.urls()[0]);
+                Balancer line = new Balancer(refusing.urls());
+                Drivers drivers = new Drivers(
+                        Language.SMALL,
+                        new Driver.Settings(LONG, Duration.ofSeconds(10), Map.of("LOCKSERVICE_CELL", line.url())))) {
+            // Meanwhile the client opens further connections, whose refusals come even later.
+            line.delayReplies(Duration.ofSeconds(3));
+            drivers.each(driver -> assertEquals("error no-such-node", driver.ask("read", name(driver, "file"))));
+        }
+    }
+
+    @Test
     void aFleetSpreadsOverTheVoters() throws Exception {
         String urls = String.join(",", cell.urls());
         Driver.Settings settings =

@@ -80,6 +80,24 @@ class SecuredScenariosTest {
     }
 
     @Test
+    void aNewTokenCostsNoLockWhileHandshakesStall() throws Exception {
+        secured.issueToken(Duration.ofHours(1));
+        try (Balancer line = new Balancer(secured.url())) {
+            Map<String, String> variables = new HashMap<>(secured.withTokenFile());
+            variables.put("LOCKSERVICE_CELL", line.url().replace("http:", "https:"));
+            try (Drivers drivers =
+                    new Drivers(Language.SMALL, new Driver.Settings(Duration.ofSeconds(12), TIMEOUT, variables))) {
+                drivers.each(driver -> driver.ask("lock", "/ls/local/stalled-" + driver.language));
+                line.stallNewConnections();
+                secured.issueToken(Duration.ofHours(2));
+                // The first keep-alive may be older than the token.
+                drivers.each(ScenariosTest::awaitRenewal);
+                drivers.each(ScenariosTest::awaitRenewal);
+            }
+        }
+    }
+
+    @Test
     void anExpiredTokenIsRefusedUntilTheFileHasANewOne() throws Exception {
         secured.issueToken(Duration.ofHours(-1));
         try (Drivers drivers = new Drivers(new Driver.Settings(LEASE, TIMEOUT, secured.withTokenFile()))) {
