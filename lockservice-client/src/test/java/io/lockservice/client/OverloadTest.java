@@ -1,5 +1,6 @@
 package io.lockservice.client;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -91,6 +92,22 @@ final class OverloadTest {
         burst(100);
         fixture.time.advanceMs(10);
         assertThat(reads).allMatch(Future::succeeded);
+    }
+
+    @Test
+    void aSessionOutlastsACellThatNeedsSecondsForEachKeepAlive() {
+        int neededMs = 2_500;
+        Session session = fixture.session(fixture.client());
+        fixture.network.proxy(call -> {
+            int allowedMs = Integer.parseInt(call.headers().getOrDefault("Lockservice-Timeout-Ms", "5000"));
+            fixture.network.latencyMs(Math.min(neededMs, allowedMs));
+            return allowedMs < neededMs ? refusal(503, "timed-out") : null;
+        });
+
+        for (int second = 0; second < 30; second++) {
+            fixture.time.advanceMs(1_000);
+            assertEquals(Session.State.SAFE, session.state());
+        }
     }
 
     private static Response refusal(int status, String code) {

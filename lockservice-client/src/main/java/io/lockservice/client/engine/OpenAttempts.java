@@ -195,9 +195,12 @@ final class OpenAttempts {
         return open.remove(attempt);
     }
 
-    /** How long the replica may try to reach the leader. It grows with each round, because a slow cell may need longer. */
+    /**
+     * How long the replica may try to reach the leader. It grows with each round, because a slow cell may need longer. A keep-alive has no
+     * time for rounds, and any answer renews its lease.
+     */
     long cellMs() {
-        return isKeepAlive ? attemptMs : attemptMs << Math.min(MOST_DOUBLINGS, rounds);
+        return isKeepAlive ? Long.MAX_VALUE : attemptMs << Math.min(MOST_DOUBLINGS, rounds);
     }
 
     /** The time since the last sign of any attempt; negative while no answer is due. */
