@@ -5,6 +5,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -15,7 +16,6 @@ import java.util.function.UnaryOperator;
  * @param <T> the type of the reply
  */
 public record ApiCall<T>(Operation operation, Function<Response, T> reader) {
-    private static final String STALE = "consistency=stale";
 
     /** A call whose reply is a record of this type. */
     static <T> ApiCall<T> of(Operation operation, Class<T> type) {
@@ -49,7 +49,7 @@ public record ApiCall<T>(Operation operation, Function<Response, T> reader) {
 
     /** The replica answers from its own state, also without a leader. */
     public ApiCall<T> stale() {
-        return operation.path().contains(STALE) ? this : encodedQuery(STALE);
+        return operation.path().contains(Call.STALE) ? this : encodedQuery(Call.STALE);
     }
 
     /** The most entries of a page. */

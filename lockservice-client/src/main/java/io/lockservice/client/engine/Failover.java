@@ -291,7 +291,7 @@ public final class Failover {
         endpoints.succeeded(attempt.address);
         budget.answered();
         boolean hasOvertaken = reopenings.answered(attempt) || !overtaken.isEmpty();
-        if (attempt.isHedge && hasOvertaken) {
+        if (attempt.isHedge && (hasOvertaken || attempt.wasQuickKeepAliveAtProxy())) {
             budget.refund();
         }
         return overtaken.keySet();

@@ -3,6 +3,7 @@ package io.lockservice.client.engine;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
 import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
@@ -39,10 +40,17 @@ final class OpenAttempts {
 
     private static final int MOST_DOUBLINGS = 10;
 
+    /**
+     * The open attempts of a keep-alive at an address with several replicas. The oldest may be at one that hangs, so the others need time
+     * for a slow answer.
+     */
+    private static final int MOST_KEEP_ALIVES = 5;
+
     private final Failover failover;
     private final Loop loop;
     private final Pace pace;
     private final boolean isKeepAlive;
+    private final boolean isStale;
     private final long attemptMs;
     private final long waitMs;
     private final long bodyMs;
@@ -75,6 +83,15 @@ final class OpenAttempts {
             return isKeepAlive;
         }
 
+        /** Then the cell is not slow, so the proxy has led the attempt before this one to a replica that hangs. */
+        boolean wasQuickKeepAliveAtProxy() {
+            return isKeepAliveAtProxy(address) && tookMs() < LATE_MS;
+        }
+
+        boolean isStale() {
+            return isStale;
+        }
+
         /** Whether the cell has served another call of this client since this attempt was sent. */
         boolean wereOthersServed() {
             return pace.servedCalls() > servedBefore;
@@ -99,6 +116,7 @@ final class OpenAttempts {
         this.loop = failover.loop();
         this.pace = failover.pace();
         this.isKeepAlive = operation.timing().lane() == Lane.KEEP_ALIVE;
+        this.isStale = Call.isStale(operation.path());
         this.attemptMs = failover.attemptMs(operation);
         this.waitMs = operation.timing().waitMs();
         long bytes = operation.body() == null ? 0 : operation.body().length();
@@ -163,7 +181,7 @@ final class OpenAttempts {
     }
 
     /**
-     * Makes room for an attempt at this replica, which keeps at most two: the oldest is the first to be answered on a slow line, and the
+     * Makes room for an attempt at this replica, which usually keeps two: the oldest is the first to be answered on a slow line, and the
      * newest gets past a dead connection. Returns whether one was given up.
      */
     boolean makeRoom(Address address) {
@@ -172,12 +190,16 @@ final class OpenAttempts {
         }
         List<Attempt> there =
                 open.stream().filter(each -> each.address.equals(address)).toList();
-        if (there.size() < 2) {
+        if (there.size() < (isKeepAliveAtProxy(address) ? MOST_KEEP_ALIVES : 2)) {
             return false;
         }
         open.remove(there.get(1));
         there.get(1).abandon();
         return true;
+    }
+
+    private boolean isKeepAliveAtProxy(Address address) {
+        return isKeepAlive && !failover.isMember(address);
     }
 
     Attempt add(Address address, long sentNanos, boolean isHedge) {
@@ -232,7 +254,12 @@ final class OpenAttempts {
         // An attempt whose connection has not opened in time is no longer open.
         boolean wasLate =
                 (isHedge && rounds > 0) || (!open.isEmpty() && addresses().contains(address));
-        return wasLate && !pace.isBusy(address, lateMs(), loop.elapsedNanos());
+        if (!wasLate) {
+            return false;
+        }
+        return isKeepAliveAtProxy(address)
+                ? !pace.hasLeader(address, lateMs(), loop.elapsedNanos())
+                : !pace.isBusy(address, lateMs(), loop.elapsedNanos());
     }
 
     /** Keep-alives overlap on a slow line, so that the lease is renewed more often than once in a round trip. */

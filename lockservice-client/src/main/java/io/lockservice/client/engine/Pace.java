@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How quickly the cell has lately answered, and which replicas seem silent. All operations of a client share this, so that they can tell a
@@ -14,6 +15,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class Pace {
     private final Map<Address, Long> heardNanos = new LinkedHashMap<>();
+
+    /** The same without stale reads. */
+    private final Map<Address, Long> ledNanos = new LinkedHashMap<>();
 
     /** The replicas that have been silent since an attempt there became late, and when that attempt was sent. */
     private final Map<Address, Long> suspects = new LinkedHashMap<>();
@@ -45,6 +49,9 @@ final class Pace {
         }
         servedCalls += attempt.isKeepAlive() ? 0 : 1;
         heardNanos.put(attempt.address, nowNanos);
+        if (!attempt.isStale()) {
+            ledNanos.put(attempt.address, nowNanos);
+        }
         suspects.remove(attempt.address);
         hedged.clear();
         if (suspects.isEmpty()) {
@@ -58,7 +65,15 @@ final class Pace {
 
     /** Whether this address has given a final answer within {@code lateMs}. */
     boolean isBusy(Address address, long lateMs, long nowNanos) {
-        Long heard = heardNanos.get(address);
+        return isRecent(heardNanos.get(address), lateMs, nowNanos);
+    }
+
+    /** The same for an answer that needs a leader. */
+    boolean hasLeader(Address address, long lateMs, long nowNanos) {
+        return isRecent(ledNanos.get(address), lateMs, nowNanos);
+    }
+
+    private static boolean isRecent(@Nullable Long heard, long lateMs, long nowNanos) {
         return heard != null && nowNanos - heard < TimeUnit.MILLISECONDS.toNanos(lateMs);
     }
 

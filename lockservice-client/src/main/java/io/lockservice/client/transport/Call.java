@@ -31,6 +31,9 @@ public record Call(
     /** The header that names the cell of a call or a response. */
     public static final String CELL_ID = "Lockservice-Cell-Id";
 
+    /** The query parameter of a stale read. */
+    public static final String STALE = "consistency=stale";
+
     /** A call without interim replies. */
     public Call(
             Address address,
@@ -41,6 +44,11 @@ public record Call(
             @Nullable Buffer body,
             long timeoutMs) {
         this(address, lane, method, path, headers, body, timeoutMs, null);
+    }
+
+    /** Whether this path asks for a stale read. Even a replica that is cut off from its cell answers that. */
+    public static boolean isStale(String path) {
+        return path.contains(STALE);
     }
 
     /** Without the headers, which may have a token that must not reach a log. */

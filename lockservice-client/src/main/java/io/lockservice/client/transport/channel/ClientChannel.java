@@ -60,7 +60,7 @@ final class ClientChannel implements Wire.Listener {
         /** A channel has got the replica's hello message. */
         void opened(ClientChannel ready);
 
-        /** A channel has got a successful reply, and is about to pass it on. */
+        /** A channel has got a successful reply, and is about to pass it on. A stale read does not count. */
         void served(ClientChannel serving);
 
         /** A channel has ended. If {@code atFault} is set, do not open another one to this replica for a while. */
@@ -257,7 +257,7 @@ final class ClientChannel implements Wire.Listener {
                 // Refused before the whole request was sent, so the replica need not wait for the rest.
                 cancel(reply.id(), exchange);
             }
-            if (response.succeeded()) {
+            if (response.succeeded() && !Call.isStale(exchange.call().path())) {
                 owner.served(this);
             }
             exchange.promise().complete(response);

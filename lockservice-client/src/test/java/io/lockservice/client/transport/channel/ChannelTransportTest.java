@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole clients over real WebSockets, with replicas that the test plays. */
 @Timeout(60)
@@ -243,10 +245,11 @@ class ChannelTransportTest {
         assertTrue(result(wait).succeeded());
     }
 
-    @Test
-    void aReplicaWithoutChannelsIsUsedOverHttp() {
+    @ParameterizedTest
+    @ValueSource(ints = {404, 429, 503})
+    void aReplicaThatRefusesTheUpgradeIsUsedOverHttp(int status) {
         Replica replica = new Replica();
-        replica.refusesWith = 404;
+        replica.refusesWith = status;
         LockServiceClient client = client(ClientOptions.of(replica.url()));
         assertEquals("http", result(client.execute(WRITE)).json().path("by").asText());
         assertEquals(

@@ -14,11 +14,17 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.engine.Failover;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.transport.Transport;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,12 +57,92 @@ final class OneAddressTest {
     void aHolderGetsPastThreeMoreBadConnectionsAndEndsWithOne(ReplicaMode trouble) {
         Session session = fixture.session(client(A, UNREACHABLE, A, UNREACHABLE, B));
         fixture.network.replica(A, trouble);
+        assertHolds(session, 20_000);
+        assertEquals(5, proxy.dialled);
+        assertEquals(1, proxy.open);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {600, 1_000, 1_400})
+    void aHolderOutlastsAHungReplicaWhileTheOthersAreSlow(int latencyMs) {
+        Session session = fixture.session(client(A, B));
+        assertHolds(session, 5_000);
+        fixture.network.replica(A, ReplicaMode.SILENT);
+        fixture.network.latencyMs(latencyMs);
+        assertHolds(session, 14_000);
+        assertEquals(1, proxy.open);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SILENT", "LEADERLESS"})
+    void aHolderOutlastsTwoSecondsOfOutageAtAnyMoment(ReplicaMode trouble) {
+        Session session = fixture.session(client(A));
+        for (int ms = 0; ms < 4_000; ms += 200) {
+            assertHolds(session, 20_000 + ms);
+            fixture.network.all(trouble);
+            assertHolds(session, 2_000);
+            fixture.network.all(ReplicaMode.UP);
+        }
+        assertHolds(session, 10_000);
+        assertEquals(1, proxy.open);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SILENT", "LEADERLESS"})
+    void staleReadsDoNotKeepAHolderAtAReplicaThatIsCutOff(ReplicaMode trouble) {
+        LockServiceClient client = client(A, B);
+        Session session = fixture.session(client);
+        Operation stale = Operation.get("/v1/nodes/ls/local?consistency=stale");
+        Response old = fixture.now(client.execute(stale));
+        fixture.network.proxy(call -> call.path().equals(stale.path()) ? old : null);
+        fixture.network.replica(A, trouble);
+        fixture.network.latencyMs(60);
+        proxy.openingMs = 180;
         for (int ms = 0; ms < 20_000; ms += 50) {
+            client.execute(stale);
+            assertHolds(session, 50);
+        }
+        assertEquals(1, proxy.open);
+    }
+
+    /** Without channels, a proxy chooses a replica for each connection. One session meets the hung replica four times, the others once. */
+    @Test
+    void theHedgesOfOtherSessionsLeaveAnUnluckyHolderItsBudget() {
+        Map<String, Integer> hangs = new HashMap<>();
+        Transport plainProxy = new Transport() {
+            @Override
+            public Future<Response> send(Call call) {
+                if (call.lane() == Lane.KEEP_ALIVE) {
+                    hangs.putIfAbsent(call.path(), hangs.size() == 19 ? 4 : 1);
+                    if (hangs.merge(call.path(), -1, Integer::sum) >= 0) {
+                        return Promise.<Response>promise().future();
+                    }
+                }
+                return fixture.network.send(call);
+            }
+
+            @Override
+            public Future<Void> close() {
+                return Future.succeededFuture();
+            }
+        };
+        LockServiceClient client = ClientFixture.client(
+                fixture.time.machine(),
+                plainProxy,
+                ClientOptions.of(A).followLeader(false),
+                new Failover.Chance(new Random(1), "client."));
+        for (int i = 0; i < 19; i++) {
+            fixture.session(client);
+            fixture.time.advanceMs(30);
+        }
+        assertHolds(fixture.session(client), 14_000);
+    }
+
+    private void assertHolds(Session session, long forMs) {
+        for (int ms = 0; ms < forMs; ms += 50) {
             fixture.time.advanceMs(50);
             assertThat(session.remainingMs()).isGreaterThan(Margins.of(12_000).termMs());
         }
-        assertEquals(5, proxy.dialled);
-        assertEquals(1, proxy.open);
     }
 
     @ParameterizedTest
