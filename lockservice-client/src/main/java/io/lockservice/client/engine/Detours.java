@@ -81,9 +81,11 @@ public final class Detours implements Transport {
 
     @Override
     public void reopen(Address address) {
-        byName.reopen(address);
         Route route = routes.get(address);
-        if (route != null) {
+        if (route == null) {
+            byName.reopen(address);
+        } else if (!route.hasJustReturned) {
+            byName.reopen(address);
             route.reopen();
         }
     }
@@ -108,7 +110,10 @@ public final class Detours implements Transport {
         private final Address address;
 
         /** The IP address that calls use; null while they use the name. */
-        private @Nullable String detour;
+        private volatile @Nullable String detour;
+
+        /** Whether no call was sent since the name has ended a detour. An attempt that is late then is no reason to leave the name. */
+        private boolean hasJustReturned;
 
         private int turn;
         private long triedNameNanos;
@@ -119,11 +124,12 @@ public final class Detours implements Transport {
         }
 
         Future<Response> send(Call call) {
+            hasJustReturned = false;
             String ip = detour;
             if (ip != null && hasPassed(RETURN_PAUSE_MS, triedNameNanos)) {
                 tryName(call);
             }
-            Future<Response> sent = ip == null ? byName.send(call) : byIp.send(call, ip);
+            Future<Response> sent = ip == null ? sendByName(call) : byIp.send(call, ip);
             return sent.onFailure(failure -> loop.execute(() -> {
                 if (failure instanceof NotSentException && Objects.equals(ip, detour)) {
                     detour = null;
@@ -132,10 +138,29 @@ public final class Detours implements Transport {
             }));
         }
 
+        /** An answer shows that the name serves, also if it was so late that a detour has begun. */
+        private Future<Response> sendByName(Call call) {
+            return byName.send(call).onSuccess(response -> {
+                if (detour != null && !Call.isStale(call.path())) {
+                    Verdict verdict = response.verdict(call.path());
+                    if (verdict == Verdict.DONE || verdict == Verdict.REFUSED) {
+                        loop.execute(() -> {
+                            hasJustReturned = true;
+                            take(null);
+                        });
+                    }
+                }
+            });
+        }
+
         /** A replica that hangs or knows no leader still accepts connections, so a search would not get past it. */
         void reopen() {
             List<InetAddress> ips = IpTransport.ofSeparateMachines(hosts.addresses(address.host()));
             if (ips.size() > 1) {
+                // The name may have other IP addresses by now. Java caches lookups, so a detour that fails also tries
+                // the name.
+                lookUp();
+                triedNameNanos = loop.nanoTime() - TimeUnit.MILLISECONDS.toNanos(RETURN_PAUSE_MS);
                 turn = (turn + 1) % ips.size();
                 take(ips.get(turn).getHostAddress());
             } else {
@@ -181,13 +206,7 @@ public final class Detours implements Transport {
             Operation read = CellApi.listReplicas("", 0).operation();
             Map<String, String> headers = new HashMap<>(call.headers());
             headers.keySet().retainAll(Set.of("Authorization", Call.CELL_ID));
-            byName.send(new Call(address, Lane.CALL, read.method(), read.path(), headers, null, RETURN_PAUSE_MS))
-                    .onSuccess(response -> {
-                        Verdict verdict = response.verdict(read.path());
-                        if (verdict == Verdict.DONE || verdict == Verdict.REFUSED) {
-                            loop.execute(() -> take(null));
-                        }
-                    });
+            sendByName(new Call(address, Lane.CALL, read.method(), read.path(), headers, null, RETURN_PAUSE_MS));
         }
     }
 }

@@ -33,19 +33,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A client has one host name, which fails in several ways. On virtual time, without any socket. */
 final class DetoursTest {
     private static final String NAME = "cell.test";
-    private static final String FIRST = "127.0.0.1";
     private static final Operation READ = Operation.get("/v1/nodes/ls/local");
 
     private final ClientFixture fixture = new ClientFixture();
     private final Set<String> refusing = new HashSet<>();
     private boolean isDnsSilent;
+    private int firstIp = 1;
     private int callsByIp;
+
+    /** Whether calls by the name still use a connection to 127.0.0.1. */
+    private boolean isConnectedToFirst;
 
     /** Each call needs a new connection. The name leads to its first IP address. */
     private final class Network implements Transport, IpTransport {
         @Override
         public Future<Response> send(Call call) {
-            return isDnsSilent ? Promise.<Response>promise().future() : deliver(call, FIRST);
+            return isDnsSilent
+                    ? Promise.<Response>promise().future()
+                    : deliver(call, ip(isConnectedToFirst ? 1 : firstIp));
+        }
+
+        @Override
+        public void reopen(Address address) {
+            isConnectedToFirst = false;
         }
 
         @Override
@@ -68,7 +78,7 @@ final class DetoursTest {
         @Override
         public Future<Void> reach(String host, int port) {
             if (host.equals(NAME)) {
-                return isDnsSilent ? Promise.<Void>promise().future() : reach(FIRST, port);
+                return isDnsSilent ? Promise.<Void>promise().future() : reach(ip(firstIp), port);
             }
             return refusing.contains(host) ? Future.failedFuture("refused") : Future.succeededFuture();
         }
@@ -77,6 +87,10 @@ final class DetoursTest {
         public Future<Void> close() {
             return Future.succeededFuture();
         }
+    }
+
+    private static String ip(int number) {
+        return "127.0.0." + number;
     }
 
     private InetAddress[] lookUp(int count) throws UnknownHostException {
@@ -124,13 +138,39 @@ final class DetoursTest {
     @ValueSource(strings = {"SILENT", "LEADERLESS", "REFUSING"})
     void aHolderFindsTheOnlyIpAddressThatServes(ReplicaMode trouble) {
         Session session = fixture.session(client(3));
-        for (String ip : List.of(FIRST, "127.0.0.2")) {
+        for (String ip : List.of(ip(1), ip(2))) {
             fixture.network.replica(ip + ":1", trouble);
             if (trouble == ReplicaMode.REFUSING) {
                 refusing.add(ip);
             }
         }
         assertHolds(session, 30_000);
+    }
+
+    /** The client's own lookups still bring the old addresses, as they do from Java's cache. */
+    @Test
+    void aHolderFollowsANameWhoseIpAddressesHaveAllChanged() {
+        Session session = fixture.session(client(3));
+        firstIp = 4;
+        for (int i = 1; i < firstIp; i++) {
+            fixture.network.replica(ip(i) + ":1", ReplicaMode.SILENT);
+        }
+        isConnectedToFirst = true;
+        assertHolds(session, 30_000);
+    }
+
+    @Test
+    void aLateAnswerByTheNameEndsTheDetour() {
+        LockServiceClient client = client(3);
+        fixture.network.latencyMs(700);
+        client.execute(READ);
+        fixture.time.advanceMs(750);
+        fixture.network.latencyMs(1);
+        for (int i = 0; i < 100; i++) {
+            client.execute(READ);
+        }
+        fixture.time.advanceMs(10);
+        assertEquals(1, callsByIp);
     }
 
     @Test
