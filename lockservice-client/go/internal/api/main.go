@@ -12,6 +12,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 func main() {
@@ -72,8 +73,20 @@ func load(directory string) *types.Package {
 		})
 		files = append(files, file)
 	}
-	checker := types.Config{Importer: importer.Default(), IgnoreFuncBodies: true}
+	checker := types.Config{Importer: standardOnly{importer.Default()}, IgnoreFuncBodies: true}
 	return must(checker.Check("lockservice", positions, files, nil))
+}
+
+// standardOnly imports the client's internal packages as empty ones, because only function bodies use them.
+type standardOnly struct{ types.Importer }
+
+func (s standardOnly) Import(path string) (*types.Package, error) {
+	if !strings.Contains(path, "/internal/") {
+		return s.Importer.Import(path)
+	}
+	empty := types.NewPackage(path, filepath.Base(path))
+	empty.MarkComplete()
+	return empty, nil
 }
 
 // dropNames removes the names of parameters or results, because no caller depends on them.

@@ -147,19 +147,22 @@ final class HostileClientTest {
     @Test
     void limitsTheMemoryOfUnreadReplies() throws Exception {
         Content content = new Content(new byte[16 << 20]);
-        server.replica.answer(call -> new Reply.Node(ResourceTest.file("/ls/paris/a", content.length()), content));
-        List<Wire> asking = new ArrayList<>();
-        for (int i = 0; i < 15; i++) {
-            asking.add(server.connect().send(Wire.request("GET", FILE, new byte[0], "Lockservice-Timeout-Ms: 1")));
-            server.replica.next();
+        // The short timeouts of the shared server would close the first connections while the last ones ask.
+        try (HttpApiFixture patient = new HttpApiFixture(values(MAX_CONNECTIONS), new Timeouts(60_000, 60_000))) {
+            patient.replica.answer(call -> new Reply.Node(ResourceTest.file("/ls/paris/a", content.length()), content));
+            List<Wire> asking = new ArrayList<>();
+            for (int i = 0; i < 15; i++) {
+                asking.add(patient.connect().send(Wire.request("GET", FILE, new byte[0], "Lockservice-Timeout-Ms: 1")));
+                patient.replica.next();
+            }
+            assertEquals(503, asking.get(14).read().status(), "240 MiB exceed the limit for waiting replies");
+            for (Wire each : asking) {
+                each.close();
+            }
+            Waiting.await("the memory of the closed connections is free")
+                    .atMost(BEFORE_TIMEOUTS)
+                    .until(() -> patient.send("GET", FILE, "").status() == 200);
         }
-        assertEquals(503, asking.get(14).read().status(), "240 MiB exceed the limit for waiting replies");
-        for (Wire each : asking) {
-            each.close();
-        }
-        Waiting.await("the memory of the closed connections is free")
-                .atMost(BEFORE_TIMEOUTS)
-                .until(() -> server.send("GET", FILE, "").status() == 200);
     }
 
     @Test

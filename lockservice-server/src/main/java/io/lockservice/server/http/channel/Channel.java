@@ -10,7 +10,6 @@ import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.http.transport.RequestTransport;
-import io.lockservice.share.FairLimiter;
 import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -187,7 +186,7 @@ final class Channel implements WebSocketConnection.Listener {
     private boolean isFullFor(Route route) {
         int free = settings.maxRequests() - (inFlight.size() - keepAlives);
         return route.is(Route.Trait.URGENT)
-                ? free + FairLimiter.reserveOf(settings.maxRequests()) <= 0
+                ? free + settings.reservedRequests() <= 0
                 : free <= 0 || replies.waitingBytes() > settings.maxWaitingBytes();
     }
 

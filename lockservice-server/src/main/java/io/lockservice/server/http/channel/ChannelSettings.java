@@ -21,4 +21,9 @@ public record ChannelSettings(int windowBytes, int maxRequests, long maxWaitingB
 
     /** The limits that {@code docs/reference/channel.md} documents. */
     public static final ChannelSettings DEFAULT = new ChannelSettings(256 << 10, 1_024, 4L << 20, 15_000, 30_000);
+
+    /** How many releases may exceed {@code maxRequests}. */
+    int reservedRequests() {
+        return maxRequests / 8;
+    }
 }
