@@ -13,6 +13,9 @@ final class ReplyText {
     /** Bytes of the body in each message of a large reply. In Base64 they leave enough space for the other fields. */
     private static final int PIECE_BYTES = 18_000;
 
+    /** The first piece fits into one packet. So a client on a thin line sees at once that its reply is coming, and asks for no copy. */
+    private static final int FIRST_PIECE_BYTES = 600;
+
     private ReplyText() {}
 
     /** Writes a reply. {@code each} gets the messages in order, in UTF-8. */
@@ -37,7 +40,8 @@ final class ReplyText {
         }
         int from = 0;
         do {
-            int to = Math.min(bytes.length(), from + PIECE_BYTES);
+            int to = Math.min(
+                    bytes.length(), from == 0 && bytes.length() > PIECE_BYTES ? FIRST_PIECE_BYTES : from + PIECE_BYTES);
             String before = from == 0 ? head + headers.json(body.type()) : begin;
             String chunk = Base64.getEncoder().encodeToString(bytes.getBytes(from, to));
             each.accept(utf8(before + ",\"base64\":\"" + chunk + (to < bytes.length() ? "\",\"more\":true}" : "\"}")));

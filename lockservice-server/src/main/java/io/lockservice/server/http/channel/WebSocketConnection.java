@@ -44,6 +44,7 @@ import java.util.function.LongSupplier;
 final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     private static final int CLOSING_MS = 1_000 * ChannelSettings.CLOSING_SECONDS;
     private static final long NANOS_PER_MS = 1_000_000;
+    private static final int TLS_RECORD_BYTES = 16 << 10;
     private static final byte[] NONE = {};
 
     /** The name of Vert.x's handler that drops early frames. The connection removes it, because Vert.x no longer will. */
@@ -188,6 +189,10 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     void send(byte[] message) {
         if (!open) {
             return;
+        }
+        if (message.length >= TLS_RECORD_BYTES && unflushedBytes > 0 && unflushedBytes < ReplyQueue.SMALL_BYTES) {
+            // A client can read only whole records, so short messages must not share one with a long message.
+            netty.flush();
         }
         ByteBuf text = Unpooled.wrappedBuffer(message);
         // On a slow line a whole flush takes so long that the client would seem to take nothing.
