@@ -32,6 +32,8 @@ type call struct {
 	template *http.Request
 	started  time.Time
 	pace     pace
+	// look is the last pause before the call has looked again.
+	look time.Duration
 	// These times count from the start.
 	due, pausedUntil, deadline time.Duration
 
@@ -222,8 +224,9 @@ func (k *call) isFinal(a *attempt) bool {
 		if !k.isKeepAlive {
 			k.cell.lastCall.stamp()
 		}
-		if k.isWrite {
-			k.cell.lastWrite.stamp()
+		// Only a change ends a wait early.
+		if k.isWrite || k.isKeepAlive || since(a.started) < a.wait {
+			k.cell.lastProgress.stamp()
 		}
 		if refusal == nil || !k.isWrite || !isOfOneAttempt(a.response.Status, refusal.Code) {
 			return true

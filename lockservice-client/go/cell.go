@@ -93,10 +93,10 @@ type cell struct {
 	current     atomic.Pointer[replica]
 	roundTrip   atomic.Int64
 	wasAccepted atomic.Bool
-	// The last answer to any call but a keep-alive, and to a write.
-	lastCall, lastWrite instant
-	lastToken           atomic.Pointer[string]
-	lastTLS             atomic.Pointer[tls.Config]
+	// The last answer to any call but a keep-alive, and the last that needed a leader.
+	lastCall, lastProgress instant
+	lastToken              atomic.Pointer[string]
+	lastTLS                atomic.Pointer[tls.Config]
 }
 
 func newCell(options Options) *cell {
@@ -107,7 +107,7 @@ func newCell(options Options) *cell {
 	c.serving, c.stopServing = context.WithCancel(c.sending)
 	c.members = newMembers(c)
 	c.current.Store(c.members.usable[0])
-	c.lastWrite.stamp()
+	c.lastProgress.stamp()
 	return c
 }
 
@@ -166,12 +166,12 @@ func (c *cell) answerTime() time.Duration {
 	return longer(brief, 3*time.Duration(c.roundTrip.Load()))
 }
 
-// within cuts a time short for a wait with this limit, if any. A cell that answers writes is only busy or far away.
+// within cuts a time short for a wait with this limit, if any. A cell that makes progress is only busy or far away.
 func (c *cell) within(limit time.Time, left time.Duration) time.Duration {
 	if limit.IsZero() {
 		return left
 	}
-	return shorter(left, c.answerTime()-shorter(since(limit), since(c.lastWrite.get())))
+	return shorter(left, c.answerTime()-shorter(since(limit), since(c.lastProgress.get())))
 }
 
 // prepare encodes the body, and returns a request for any replica.

@@ -3,6 +3,7 @@ package lockservice
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,7 +16,10 @@ import (
 )
 
 // A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line.
-const largestBody = 16 << 10
+const largestBody = 2 << 10
+
+// A line is thin if so many parts of one reply each take this long. Long replies then hold up all other calls.
+const slowParts, slowPart = 5, 100 * time.Millisecond
 
 var (
 	// errNeedsHTTP says that the request has not run, and that plain HTTP must carry it.
@@ -65,10 +69,16 @@ func (m message) text() []byte {
 	return text
 }
 
-// parse leaves the body, which is the last field, to the caller. Reading it twice would be the client's main cost.
+// parse cuts the body out first, because reading it as JSON would be the client's main cost.
 func parse(text []byte) (m message, err error) {
 	if head, body, hasBody := bytes.Cut(text, []byte(`,"body":`)); hasBody {
 		text, m.Body = append(head, '}'), bytes.TrimSuffix(body, []byte("}"))
+	} else if head, rest, hasChunk := bytes.Cut(text, []byte(`,"base64":"`)); hasChunk {
+		chunk, tail, _ := bytes.Cut(rest, []byte(`"`))
+		if m.Base64, err = base64.StdEncoding.DecodeString(string(chunk)); err != nil {
+			return m, err
+		}
+		text = append(head, tail...)
 	}
 	err = json.Unmarshal(text, &m)
 	return m, err
@@ -82,7 +92,9 @@ func isCounted(id int64) bool {
 
 type pendingReply struct {
 	Response
-	done chan error
+	done      chan error
+	lastPart  time.Time
+	slowParts int
 }
 
 // A channel carries many requests on one connection. docs/reference/channel.md has the protocol.
@@ -93,6 +105,7 @@ type channel struct {
 	// timeout is how long it may be silent before it counts as dead.
 	timeout time.Duration
 	heard   instant
+	onThin  func()
 	close   context.CancelFunc
 
 	mutex   sync.Mutex
@@ -137,6 +150,10 @@ func (c *channel) restIfIdle() {
 }
 
 func (c *channel) exchange(a *attempt, request *http.Request) (*Response, error) {
+	if a.wait == 0 && isKeepAlive(request) && since(c.socket.lastPart.get()) < c.timeout {
+		// A keep-alive that is due must not wait behind a long reply on a thin line.
+		return nil, errNeedsHTTP
+	}
 	reply := &pendingReply{Response: Response{Header: http.Header{}, Body: []byte{}}, done: make(chan error, 1)}
 	id, err := c.send(request, reply)
 	if err != nil {
@@ -235,6 +252,12 @@ func (c *channel) take(m message, size int) {
 	reply := c.pending[m.ID]
 	if reply == nil {
 		return
+	}
+	if reply.Status > 0 && since(reply.lastPart) > slowPart {
+		reply.slowParts++
+	}
+	if reply.lastPart = time.Now(); reply.slowParts == slowParts {
+		c.onThin()
 	}
 	if orDefault(&reply.Status, m.Status); m.Body != nil && m.Status >= 400 {
 		reply.Header.Set("Content-Type", "application/problem+json")

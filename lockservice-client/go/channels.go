@@ -15,13 +15,18 @@ const (
 	// For so long, plain HTTP carries the requests after an upgrade was refused, or has only failed.
 	afterRefusal = time.Minute
 	afterFailure = time.Second
+	// On a thin line, plain HTTP carries the requests for so long.
+	onThinLine = 10 * time.Minute
+	// After this time, TCP has lost a packet.
+	connectTime = time.Second
 	// The replica's first message follows the upgrade at once, unless a proxy swallows it.
 	helloTime = 3 * time.Second
 )
 
 // channels opens the channel to one address when an attempt needs it, and replaces it when it is silent.
 type channels struct {
-	dialer *dialer
+	dialer  *dialer
+	wasThin instant
 
 	mutex   sync.Mutex
 	token   string
@@ -85,11 +90,14 @@ func (s *channels) usable(isKeepAlive bool) *channel {
 func (s *channels) get(token string, isKeepAlive bool) (*channel, *race) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	if since(s.wasThin.get()) < onThinLine {
+		return nil, nil
+	}
 	if s.token = token; s.race == nil {
 		if s.usable(false) == nil && !time.Now().Before(s.httpUntil) {
 			s.open()
 		}
-	} else if newest := s.race.newest; !newest.isConnected.Load() && since(newest.started) >= shortestSpacing {
+	} else if newest := s.race.newest; !newest.isConnected.Load() && since(newest.started) >= connectTime {
 		// A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
 		s.open()
 	}
@@ -192,6 +200,7 @@ func (s *channels) connect(ctx context.Context, o *opening, token string) (_ *ch
 		conn.SetReadDeadline(time.Time{})
 		if json.Unmarshal(text, &greeting) == nil && greeting.Hello != nil && !isSettled.Swap(true) {
 			opened := &channel{socket: socket, limits: *greeting.Hello, token: token, timeout: cell.options.Timeout, close: end}
+			opened.onThin = s.wasThin.stamp
 			opened.start()
 			return opened, 0, nil
 		}

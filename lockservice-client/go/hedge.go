@@ -5,7 +5,8 @@ import "time"
 // ask makes the next attempt of the call, or says when to look again.
 func (k *call) ask() {
 	now := since(k.started)
-	k.due = now + lookAgain
+	k.look = k.pace.look(k.look)
+	k.due = now + k.look
 	if len(k.lastAt) > 0 {
 		k.lookFurther()
 	}
@@ -34,11 +35,11 @@ func (k *call) ask() {
 	earlier := k.lastAt[next]
 	isInDoubt := earlier != nil && k.doubts(earlier)
 	if isInDoubt {
-		next.replace(earlier, len(k.order))
+		next.replace(earlier, len(k.order), k.pace.spacing())
 	}
 	a := k.start(next, isInDoubt)
-	k.lastAt[next], k.awaited, k.pausedUntil = a, a, 0
-	if k.due = now + a.hold + k.pace.late(); k.isPoll && !k.isKeepAlive && a.wait > 0 {
+	k.lastAt[next], k.awaited, k.pausedUntil, k.look = a, a, 0, 0
+	if k.due = now + a.hold + k.pace.late(); k.isPoll && a.wait > 0 {
 		k.due = now + a.hold + k.pace.moment()
 	}
 }
@@ -55,7 +56,8 @@ func (k *call) lookFurther() {
 
 // isOnlyBusy says whether the answers to other calls explain why this attempt is late.
 func (k *call) isOnlyBusy(a *attempt) bool {
-	return a.lateBy() < k.pace.late() || since(a.replica.heard.get()) < k.pace.late() && a.lateBy() < k.pace.overdue()
+	isBusy := since(a.replica.heard.get()) < longer(k.pace.late(), shorter(a.lateBy(), k.pace.moment()))
+	return a.lateBy() < k.pace.late() || isBusy && a.lateBy() < k.pace.overdue()
 }
 
 // choose returns every address before it returns one twice, and nil while all have a young attempt.
@@ -70,7 +72,7 @@ func (k *call) choose() *replica {
 			if unasked == nil || unasked.isHedged.Load() && !each.isHedged.Load() {
 				unasked = each
 			}
-		case !k.open[earlier] || earlier.lateBy() >= k.pace.again(len(k.order)):
+		case k.mayRepeat(earlier):
 			if oldest == nil || earlier.started.Before(k.lastAt[oldest].started) {
 				oldest = each
 			}
@@ -80,6 +82,14 @@ func (k *call) choose() *replica {
 		return unasked
 	}
 	return oldest
+}
+
+// mayRepeat spares an address that has just failed while others are still being asked.
+func (k *call) mayRepeat(earlier *attempt) bool {
+	if k.open[earlier] {
+		return earlier.lateBy() >= k.pace.again(len(k.order))
+	}
+	return len(k.open) == 0 || len(k.order) == 1 || since(earlier.started) >= k.pace.moment()
 }
 
 // pay takes an attempt from the budget. While that is empty, a random pause is the price.
@@ -96,6 +106,10 @@ func (k *call) pay(now time.Duration) bool {
 // or the address may lead to several replicas.
 func (k *call) doubts(earlier *attempt) bool {
 	at := earlier.replica
+	if !earlier.isSent.Load() && len(k.order) > 1 && (!k.isKeepAlive || k.cell.members.lists(at)) {
+		// The cell is busy. Only a lease is worth a second handshake, and only where that may reach another replica.
+		return false
+	}
 	isInVain := k.open[earlier] || earlier.isTimedOut() || earlier.lacksLeader() && !k.cell.members.lists(at)
 	return isInVain && since(at.heard.get()) >= k.pace.again(len(k.order))
 }

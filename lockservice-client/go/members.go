@@ -107,6 +107,7 @@ func (m *members) follow() {
 }
 
 // goBack returns to the first given address that serves, because the others may be far, or meant for other clients.
+// A rolling restart would otherwise pile a whole fleet onto one voter.
 func (m *members) goBack() {
 	for _, each := range m.preferredTo(m.cell.current.Load()) {
 		if m.moveTo(each) {
@@ -143,13 +144,13 @@ func (m *members) lists(at *replica) bool {
 	return m.listed[at.address]
 }
 
-// preferredTo returns the given addresses before the current one. One voter is as good as another.
+// preferredTo returns the given addresses before the current one.
 func (m *members) preferredTo(current *replica) []*replica {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	given := m.usable[:len(m.cell.options.Cell)]
 	for i, each := range given {
-		if each == current || m.listed[each.address] && m.listed[current.address] {
+		if each == current {
 			return given[:i]
 		}
 	}

@@ -15,9 +15,8 @@ import (
 const (
 	// A connection without requests is closed after this time.
 	idleTime = 30 * time.Second
-	// The limits for the time between two replacements of a silent connection.
-	shortestSpacing = 400 * time.Millisecond
-	longestSpacing  = 10 * time.Second
+	// The longest time between two replacements of a silent connection.
+	longestSpacing = 10 * time.Second
 )
 
 // A replica has the connections to one address. That may be a proxy with several replicas behind it.
@@ -59,13 +58,13 @@ func (r *replica) served(a *attempt) {
 
 // replace lets further attempts use another connection than this one did. It does so ever more rarely, because a fleet
 // must not keep a cell without a leader busy with handshakes.
-func (r *replica) replace(silent *attempt, addresses int) {
+func (r *replica) replace(silent *attempt, addresses int, least time.Duration) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if !r.firstReplaced.After(r.heard.get()) {
 		r.firstReplaced = time.Now()
 	}
-	spacing := time.Duration(addresses) * longer(shortestSpacing, r.lastReplaced.Sub(r.firstReplaced)/4)
+	spacing := time.Duration(addresses) * longer(least, r.lastReplaced.Sub(r.firstReplaced)/4)
 	if since(r.lastReplaced) >= shorter(spacing, longestSpacing) {
 		r.lastReplaced = time.Now()
 		r.dialer.turn.Add(1)

@@ -46,6 +46,8 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 					return err
 				}
 			}
+			// In a slow cell the next poll takes several changes at once, so that watches do not crowd out keep-alives.
+			sleep(polling, shorter(2*time.Duration(c.cell.roundTrip.Load()), poll))
 		case err != nil && !wasPolling && !(seen != "" && c.cell.isTemporary(err)):
 			return err
 		case err != nil:

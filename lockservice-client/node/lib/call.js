@@ -10,9 +10,6 @@ const { Pace } = require('./pace.js');
 /** @typedef {import('./index.d.ts').Reply} Reply */
 /** @typedef {import('./attempt.js').Attempt} Attempt */
 
-/** A call that holds an attempt back looks this often whether that may go. */
-const LOOK_MS = 50;
-
 /** A body gets the time that it needs on a thin line. Copies would only slow it down. */
 const BYTES_A_MS = 8;
 
@@ -35,6 +32,7 @@ class Call {
     #pace;
     #hedging;
     #open;
+    #lookMs = 0;
     /** These times count from the start. */
     #nowMs = stopwatch();
     #dueMs = 0;
@@ -113,12 +111,13 @@ class Call {
         const isFirst = this.#open.size + this.#failures === 0;
         if (!isFirst) this.#lookFurther();
         const attempt = this.#hedging.next(this.leftMs());
-        if (!attempt) return void (this.#dueMs = this.#nowMs() + LOOK_MS);
+        this.#lookMs = attempt ? 0 : this.#pace.lookMs(this.#lookMs);
+        if (!attempt) return void (this.#dueMs = this.#nowMs() + this.#lookMs);
         // The wait is over, so a hedge asks for an answer at once.
         if (options.isPoll && !isFirst) options.waitMs = 0;
         attempt.waitMs = options.waitMs;
         attempt.holdMs = options.waitMs + Math.min(this.#request.body.length / BYTES_A_MS, options.timeoutMs / 2);
-        const isInNoHurry = options.isPoll && !options.isKeepAlive && isFirst;
+        const isInNoHurry = options.isPoll && isFirst;
         this.#dueMs = this.#nowMs() + attempt.holdMs + (isInNoHurry ? this.#pace.momentMs() : this.#pace.lateMs());
         this.#asks = !options.at;
         this.#start(attempt);
@@ -177,7 +176,9 @@ class Call {
         this.#cell.served(attempt);
         this.#options.onAnswer?.(attempt.elapsed);
         if (!this.#options.isKeepAlive) this.#cell.sinceCallMs = stopwatch();
-        if (this.#isWrite) this.#cell.sinceWriteMs = stopwatch();
+        // Only a change ends a wait early.
+        const isProgress = this.#isWrite || this.#options.isKeepAlive || attempt.elapsed() < attempt.waitMs;
+        if (isProgress) this.#cell.sinceProgressMs = stopwatch();
         if (!refusal || !this.#isWrite || !OF_ONE_ATTEMPT.test(`${status} ${refusal.code}`)) return refusal ?? outcome;
         this.#refusal = refusal;
         return this.#stop();

@@ -61,9 +61,9 @@ class Cell {
     budget = new Budget();
     /** How long answers have lately taken. */
     roundTripMs = 0;
-    /** The time since the answer to any call but a keep-alive, and to a write. */
+    /** The time since the answer to any call but a keep-alive, and the last that needed a leader. */
     sinceCallMs = stopwatch();
-    sinceWriteMs = stopwatch();
+    sinceProgressMs = stopwatch();
     wasAccepted = false;
     /** How many sessions outside a queue have a keep-alive that waits at the cell. */
     waiting = 0;

@@ -46,6 +46,8 @@ async function* changes(sessions, { name, path }, given, read) {
             if (current.length === 0 || isDeepStrictEqual(copy, seen)) continue;
             seen = copy;
             yield current[0];
+            // In a slow cell the next poll takes several changes at once, so that watches do not crowd out keep-alives.
+            await pause(Math.min(2 * cell.roundTripMs, POLL_MS), [signal]);
         }
     } finally {
         unlink();

@@ -15,7 +15,11 @@ const { Frames, LARGEST_MESSAGE } = require('./websocket.js');
 const IDLE_MS = 30_000;
 
 /** A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line. */
-const LARGEST_BODY = 16_384;
+const LARGEST_BODY = 2_048;
+
+/** A line is thin if so many parts of one reply each take this long. Long replies then hold up all other calls. */
+const SLOW_PARTS = 5;
+const SLOW_PART_MS = 100;
 
 /** @param {Request} request */
 const isKeepAlive = ({ method, path }) => method === 'POST' && /^\/v1\/sessions\/[^/?]+\/keepalive$/.test(path);
@@ -47,7 +51,7 @@ class Channel {
     #timeoutMs;
     #limits = { windowBytes: 0, maxRequests: 0 };
     #lastId = 0;
-    /** @type {Map<number, {exchange: Exchange, status: number, headers: Record<string, string>, parts: Buffer[]}>} */
+    /** @type {Map<number, {exchange: Exchange, status: number, headers: Record<string, string>, parts: Buffer[], sincePartMs(): number, slowParts: number}>} */
     #pending = new Map();
     /** The counted requests in flight, and the bytes for which no credit was returned yet. */
     #requests = 0;
@@ -57,6 +61,7 @@ class Channel {
     #isInReply = false;
     #idle = setTimeout(() => this.#pending.size === 0 && this.retire(), IDLE_MS).unref();
     isRetired = false;
+    onThin = () => {};
     onHello = () => {};
 
     /** @param {import('node:net').Socket} socket @param {string} credentials those of its upgrade @param {number} timeoutMs how long it may be silent before it counts as dead */
@@ -106,15 +111,17 @@ class Channel {
         const { maxRequests, windowBytes } = this.#limits;
         const isFull = this.#requests >= maxRequests || this.#sentBytes + text.length > windowBytes;
         if (text.length > LARGEST_MESSAGE || (isCounted(id) && isFull)) return exchange.byHttp();
+        // A keep-alive that is due must not wait behind a long reply on a thin line.
+        if (!isCounted(id) && exchange.attempt.waitMs === 0 && this.#isInLongReply()) return exchange.byHttp();
         if (isCounted(id)) {
             this.#requests++;
             this.#sentBytes += text.length;
         }
-        this.#pending.set(id, { exchange, status: 0, headers: {}, parts: [] });
+        this.#pending.set(id, { exchange, status: 0, headers: {}, parts: [], sincePartMs: () => 0, slowParts: 0 });
         const { attempt } = exchange;
         attempt.isSent = true;
         attempt.channel = this;
-        attempt.sinceProgress = () => (this.#isInReply || this.#frames.isInMessage() ? this.#silenceMs() : Infinity);
+        attempt.sinceProgress = () => (this.#isInLongReply() ? this.#silenceMs() : Infinity);
         attempt.withdraw = (isForced) => {
             if (!isForced || !this.#pending.has(id)) return;
             this.isRetired ||= attempt.lateByMs() >= this.#timeoutMs && this.#silenceMs() >= attempt.elapsed();
@@ -123,6 +130,10 @@ class Channel {
             exchange.reject(new Error('withdrawn'));
         };
         this.#frames.send(text);
+    }
+
+    #isInLongReply() {
+        return this.#isInReply || this.#frames.isInMessage();
     }
 
     /** @param {number} id */
@@ -147,13 +158,16 @@ class Channel {
         }
         const reply = this.#pending.get(id);
         if (!reply) return;
+        if (reply.sincePartMs() > SLOW_PART_MS && ++reply.slowParts === SLOW_PARTS) this.onThin();
+        if (more) reply.sincePartMs = stopwatch();
         reply.status ||= status;
         if (body) reply.headers['content-type'] = status < 400 ? 'application/json' : 'application/problem+json';
         for (const name of Object.keys(headers)) reply.headers[name.toLowerCase()] = headers[name];
         reply.parts.push(body ? text.subarray(text.indexOf(BODY) + BODY.length, -1) : Buffer.from(base64, 'base64'));
         if (more) return;
         this.#end(id);
-        const { exchange, parts, ...head } = reply;
+        const { exchange, parts } = reply;
+        const head = { status: reply.status, headers: reply.headers };
         // A backup or a stream gets 406.
         if (head.status === 406) exchange.byHttp();
         else exchange.resolve({ ...head, body: Buffer.concat(parts), json: undefined });

@@ -15,8 +15,11 @@ const AFTER_FAILURE_MS = 1_000;
 /** The replica's first message follows the upgrade at once, unless a proxy swallows it. */
 const HELLO_MS = 3_000;
 
-/** The shortest time between two connections that take the place of a silent one. */
-const SPACING_MS = 400;
+/** On a thin line, plain HTTP carries the requests for so long. */
+const ON_THIN_LINE_MS = 600_000;
+
+/** After this time, TCP has lost a packet. */
+const CONNECT_MS = 1_000;
 
 /** @param {Opening} opening */
 const isConnected = ({ request }) => request.socket?.connecting === false;
@@ -37,6 +40,7 @@ class Channels {
     #httpForMs = 0;
     #httpUntilMs = 0;
     #httpWorks = false;
+    #thinUntilMs = 0;
 
     /** @param {import('./settings.js').Settings} settings @param {import('./pool.js').Pool} pool */
     constructor(settings, pool) {
@@ -53,10 +57,11 @@ class Channels {
     /** @param {Exchange} exchange */
     send(exchange) {
         this.#credentials = this.#settings.credentials();
+        if (performance.now() < this.#thinUntilMs) return exchange.byHttp();
         const newest = this.#race.at(-1);
         if (!newest) {
             if (!this.#usable() && performance.now() >= this.#httpUntilMs) this.#open();
-        } else if (!isConnected(newest) && newest.elapsed() >= SPACING_MS) {
+        } else if (!isConnected(newest) && newest.elapsed() >= CONNECT_MS) {
             // A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
             this.#open();
         }
@@ -155,6 +160,7 @@ class Channels {
             });
             clearTimeout(timer);
             opening.timer = setTimeout(fail, HELLO_MS, AFTER_REFUSAL_MS).unref();
+            channel.onThin = () => (this.#thinUntilMs = performance.now() + ON_THIN_LINE_MS);
             channel.onHello = () => this.#opened(opening, channel);
             if (reply.headers['sec-websocket-accept'] !== proof) fail(AFTER_REFUSAL_MS);
         });
@@ -172,4 +178,4 @@ class Channels {
     }
 }
 
-module.exports = { Channels, SPACING_MS };
+module.exports = { Channels };

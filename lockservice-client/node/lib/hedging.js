@@ -40,7 +40,7 @@ class Hedging {
         if (late) replica.isHedged = true;
         const earlier = this.#lastAt.get(replica);
         const attempt = new Attempt(replica, earlier !== undefined && this.#doubts(earlier));
-        if (attempt.isInDoubt) replica.replace(earlier?.channel, this.order.length);
+        if (attempt.isInDoubt) replica.replace(earlier?.channel, this.order.length, this.#pace.spacingMs());
         this.#lastAt.delete(replica);
         this.#lastAt.set(replica, attempt);
         this.#awaited = attempt;
@@ -50,7 +50,8 @@ class Hedging {
 
     /** Whether the answers to other calls explain why this attempt is late. @param {Attempt} attempt */
     #isOnlyBusy(attempt) {
-        const isBusy = attempt.replica.silenceMs() < this.#pace.lateMs();
+        const recentMs = Math.max(this.#pace.lateMs(), Math.min(attempt.lateByMs(), this.#pace.momentMs()));
+        const isBusy = attempt.replica.silenceMs() < recentMs;
         return attempt.lateByMs() < (isBusy ? this.#pace.overdueMs() : this.#pace.lateMs());
     }
 
@@ -60,8 +61,13 @@ class Hedging {
         if (unasked.includes(this.#cell.current)) return this.#cell.current;
         // The few hedges that the budget allows must not all go to the same silent replica.
         if (unasked.length > 0) return unasked.find((each) => !each.isHedged) ?? unasked[0];
-        const againMs = this.#pace.againMs(this.order.length);
-        return [...this.#lastAt.values()].find((each) => !this.open.has(each) || each.lateByMs() >= againMs)?.replica;
+        return [...this.#lastAt.values()].find((each) => this.#mayRepeat(each))?.replica;
+    }
+
+    /** Spares an address that has just failed while others are still being asked. @param {Attempt} earlier */
+    #mayRepeat(earlier) {
+        if (this.open.has(earlier)) return earlier.lateByMs() >= this.#pace.againMs(this.order.length);
+        return this.open.size === 0 || this.order.length === 1 || earlier.elapsed() >= this.#pace.momentMs();
     }
 
     /** Takes an attempt from the budget. While that is empty, a random pause is the price. @param {number} leftMs */
@@ -82,7 +88,10 @@ class Hedging {
      */
     #doubts(earlier) {
         const { replica, code, isTimedOut } = earlier;
-        const lacksLeader = ['no-leader', 'too-stale'].includes(code) && !this.#cell.members.lists(replica);
+        const isListed = this.#cell.members.lists(replica);
+        // The cell is busy. Only a lease is worth a second handshake, and only where that may reach another replica.
+        if (!earlier.isSent && this.order.length > 1 && (!this.#pace.isKeepAlive || isListed)) return false;
+        const lacksLeader = ['no-leader', 'too-stale'].includes(code) && !isListed;
         const isInVain = this.open.has(earlier) || isTimedOut || lacksLeader;
         return isInVain && replica.silenceMs() >= this.#pace.againMs(this.order.length);
     }

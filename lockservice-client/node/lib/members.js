@@ -35,10 +35,10 @@ class Members {
         return [...this.usable.slice(start), ...this.usable.slice(0, start)].sort((a, b) => rank(a) - rank(b));
     }
 
-    /** The given addresses before the current one. One voter is as good as another. @param {Replica} current */
+    /** The given addresses before the current one. @param {Replica} current */
     *preferredTo(current) {
         for (const each of this.usable.slice(0, this.#settings.addresses.length)) {
-            if (each === current || (this.lists(each) && this.lists(current))) return;
+            if (each === current) return;
             yield each;
         }
     }

@@ -2,7 +2,7 @@
 // The connections to one address, and single attempts on them. The address may be a proxy with several replicas behind it.
 
 const { suitsChannel } = require('./channel.js');
-const { Channels, SPACING_MS } = require('./channels.js');
+const { Channels } = require('./channels.js');
 const { stopwatch } = require('./clock.js');
 const { Pool } = require('./pool.js');
 
@@ -60,12 +60,12 @@ class Replica {
     /**
      * Lets further attempts use another connection. It does so ever more rarely, because a fleet must not keep a cell
      * without a leader busy with handshakes.
-     * @param {import('./channel.js').Channel | undefined} silent @param {number} addresses
+     * @param {import('./channel.js').Channel | undefined} silent @param {number} addresses @param {number} leastMs
      */
-    replace(silent, addresses) {
+    replace(silent, addresses, leastMs) {
         const nowMs = performance.now();
         this.#firstReplacedMs ||= nowMs;
-        const spacingMs = addresses * Math.max(SPACING_MS, (this.#lastReplacedMs - this.#firstReplacedMs) / 4);
+        const spacingMs = addresses * Math.max(leastMs, (this.#lastReplacedMs - this.#firstReplacedMs) / 4);
         if (nowMs - this.#lastReplacedMs < Math.min(spacingMs, LONGEST_SPACING_MS)) return;
         this.#lastReplacedMs = nowMs;
         this.#pool.turn++;

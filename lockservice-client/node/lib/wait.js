@@ -21,8 +21,8 @@ function patience(cell, limitMs) {
         // A blocked event loop is no outage, so the cell gets its time again.
         if (nowMs - lookedMs > STALL_MS) limitMs = Math.max(limitMs, nowMs);
         lookedMs = nowMs;
-        // A cell that answers writes is only busy or far away.
-        return Math.min(LOOK_MS, cell.answerMs() - Math.min(nowMs - limitMs, cell.sinceWriteMs()));
+        // A cell that makes progress is only busy or far away.
+        return Math.min(LOOK_MS, cell.answerMs() - Math.min(nowMs - limitMs, cell.sinceProgressMs()));
     };
 }
 

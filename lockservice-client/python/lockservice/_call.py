@@ -22,9 +22,6 @@ from ._pace import Pace
 from ._replica import Replica
 from ._replicas import Replicas, Response, log
 
-# A call that holds an attempt back looks this often whether that may go.
-_LOOK_AGAIN_SECONDS = 0.05
-
 # A body gets the time that it needs on a thin line. Copies would only slow it down.
 _BYTES_A_SECOND = 8_000
 
@@ -90,7 +87,7 @@ class Call:
         if self._is_write:
             self._headers.setdefault("Idempotency-Key", os.urandom(16).hex())
         self._pace = Pace(lambda: replicas.round_trip, timing.timeout, timing.is_keep_alive)
-        self._wait = timing.wait
+        self._wait, self._held_back = timing.wait, 0.0
         # These times count from the start.
         self._now = Stopwatch().elapsed
         self._due = 0.0
@@ -130,15 +127,16 @@ class Call:
         if not is_first:
             self._look_further()
         if not (replica := self._hedging.next(min(self._deadline, timing.patience) - self._now())):
-            self._due = self._now() + _LOOK_AGAIN_SECONDS
+            self._held_back = self._pace.look(self._held_back)
+            self._due = self._now() + self._held_back
             return
         if timing.is_poll and not is_first:
             # The wait is over, so a hedge asks for an answer at once.
             self._wait = 0
         attempt = self._attempt_at(replica)
-        is_in_no_hurry = timing.is_poll and not timing.is_keep_alive and is_first
+        is_in_no_hurry = timing.is_poll and is_first
         self._due = self._now() + attempt.hold + (self._pace.moment() if is_in_no_hurry else self._pace.late())
-        self._asks = not timing.at
+        self._asks, self._held_back = not timing.at, 0
         self._hedging.add(attempt, replica)
         COUNT["attempts"] += 1
         if not replica.send_on_channel(attempt):
@@ -240,8 +238,9 @@ class Call:
             self._timing.on_answer(attempt.started)
         if not self._timing.is_keep_alive:
             self._replicas.last_call = Stopwatch()
-        if self._is_write:
-            self._replicas.last_write = Stopwatch()
+        # Only a change ends a wait early.
+        if self._is_write or self._timing.is_keep_alive or attempt.started.elapsed() < attempt.wait:
+            self._replicas.last_progress = Stopwatch()
 
     def _refused(self, error: Error, status: int) -> None:
         is_of_one = status in _STATUSES_OF_ONE_ATTEMPT or error.code.startswith(_CODES_OF_ONE_ATTEMPT)

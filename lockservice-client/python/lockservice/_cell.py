@@ -90,8 +90,8 @@ class Cell:
         return False
 
     def is_overdue(self, late: float) -> bool:
-        """Whether a wait gives up, so long after its limit. A cell that answers writes is only busy or far away."""
-        return min(late, self.replicas.last_write.elapsed()) >= max(BRIEF_SECONDS, 3 * self.replicas.round_trip)
+        """Whether a wait gives up, so long after its limit. A cell that makes progress is only busy or far away."""
+        return min(late, self.replicas.last_progress.elapsed()) >= max(BRIEF_SECONDS, 3 * self.replicas.round_trip)
 
     def request(
         self,

@@ -40,6 +40,8 @@ def changes(sessions: Sessions, name: str, path: str, read: Callable[[Any], _T])
                     # The program may change what it gets, for example shuffle it.
                     seen = deepcopy(current)
                     yield current[0]
+                # In a slow cell one poll takes several changes, so that watches do not crowd out keep-alives.
+                pause(min(2 * cell.replicas.round_trip, _POLL_SECONDS), sessions.is_closing)
             failures = failures if since is None else 0
             since, data = page["revision"], reply.headers["Lockservice-Data"]
         except Error as error:

@@ -5,7 +5,9 @@ from __future__ import annotations
 import json
 import math
 import re
+import time
 from base64 import b64decode, b64encode
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from http.client import HTTPMessage
 from selectors import EVENT_READ, EVENT_WRITE
@@ -16,7 +18,11 @@ from ._loop import Loop
 from ._websocket import LARGEST_MESSAGE, WebSocket, hang_up
 
 # A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line.
-_LARGEST_BODY = 16_384
+_LARGEST_BODY = 2_048
+
+# A line is thin if so many parts of one reply each take this long. Long replies then hold up all other calls.
+_SLOW_PARTS = 5
+_SLOW_PART_SECONDS = 0.1
 
 _KEEP_ALIVE = re.compile("POST /v1/sessions/[^/?]+/keepalive")
 _TARGET = re.compile("(GET|PUT|POST|PATCH|DELETE) /v1/(?!.*push=)[!-~]*")
@@ -48,6 +54,8 @@ def _is_counted(number: int) -> bool:
 class _Pending:
     attempt: Attempt
     status: int = 0
+    last_part: float = math.inf
+    slow_parts: int = 0
     headers: HTTPMessage = field(default_factory=HTTPMessage)
     body: bytearray = field(default_factory=bytearray)
 
@@ -60,7 +68,9 @@ class Channel:
     ) -> None:
         self.token = token
         self.is_retired = False
+        self.on_thin: Callable[[], None] = lambda: None
         self._selector, self._socket, self._limits, self._timeout = loop.selector, socket, limits, timeout
+        self._settling = loop.settling
         self._pending: dict[int, _Pending] = {}
         self._last_id = 0
         # The counted requests in flight, and the bytes for which no credit was returned yet.
@@ -101,7 +111,9 @@ class Channel:
         text = json.dumps({"id": number, "method": method, "path": path, "headers": headers, **content}).encode()
         limits = self._limits
         is_full = self._requests >= limits["maxRequests"] or self._sent_bytes + len(text) > limits["windowBytes"]
-        if len(text) > LARGEST_MESSAGE or (_is_counted(number) and is_full):
+        # A keep-alive that is due must not wait behind a long reply on a thin line.
+        is_held_up = not attempt.wait and self._since_progress() < math.inf
+        if len(text) > LARGEST_MESSAGE or (is_full if _is_counted(number) else is_held_up):
             attempt.end(None)
         elif not attempt.may_send():
             attempt.end(NotSent("the call has ended"))
@@ -112,7 +124,7 @@ class Channel:
             self._pending[number] = _Pending(attempt)
             attempt.channel, attempt.since_progress = self, self._since_progress
             self._socket.send(text)
-            self._settle()
+            self._settling.add(self._settle)
 
     def _since_progress(self) -> float:
         return self._silence.elapsed() if self._is_in_reply or self._socket.is_in_message() else math.inf
@@ -135,10 +147,11 @@ class Channel:
 
     def transfer(self) -> None:
         try:
-            if self._socket.receive():
+            # TLS returns one record at a time. The window limits how many can follow.
+            while self._socket.receive():
                 self._silence = Stopwatch()
-            for text in self._socket.messages():
-                self._take(text)
+                for text in self._socket.messages():
+                    self._take(text)
         except Exception as error:
             self.close(error)
         self._settle()
@@ -155,6 +168,10 @@ class Channel:
             self._read_bytes = 0
         if not (reply := self._pending.get(number)):
             return
+        reply.slow_parts += time.monotonic() - reply.last_part > _SLOW_PART_SECONDS
+        reply.last_part = time.monotonic()
+        if reply.slow_parts == _SLOW_PARTS:
+            self.on_thin()
         reply.status = reply.status or message["status"]
         for name, value in message.get("headers", {}).items():
             reply.headers[name] = value

@@ -19,12 +19,15 @@ from ._dialer import Dialer
 from ._loop import own_loop
 from ._websocket import WebSocket, hang_up
 
-# The shortest time between two connections that take the place of a silent one.
-SPACING_SECONDS = 0.4
+# After this time, TCP has lost a packet.
+_CONNECT_SECONDS = 1
 
 # For so long, plain HTTP carries the requests after an upgrade was refused, or has only failed.
 _AFTER_REFUSAL_SECONDS = 60
 _AFTER_FAILURE_SECONDS = 1
+
+# On a thin line, plain HTTP carries the requests for so long.
+_ON_THIN_LINE_SECONDS = 600
 
 # The replica's first message follows the upgrade at once, unless a proxy swallows it.
 _HELLO_SECONDS = 3
@@ -54,6 +57,10 @@ class Channels:
         self._current: Channel | None = None
         self._all: WeakSet[Channel] = WeakSet()
         self._waiting: list[Attempt] = []
+        self._thin_until = 0.0
+
+    def _note_thin_line(self) -> None:
+        self._thin_until = time.monotonic() + _ON_THIN_LINE_SECONDS
 
     def _use_http_for(self, seconds: int) -> None:
         """The next upgrade waits for so long. `_http_works` then says that plain HTTP has served since."""
@@ -61,7 +68,8 @@ class Channels:
 
     @property
     def needs_http(self) -> bool:
-        return self.loop.is_stalled() or (time.monotonic() < self._http_until and not self._usable())
+        now = time.monotonic()
+        return self.loop.is_stalled() or now < self._thin_until or (now < self._http_until and not self._usable())
 
     @property
     def needs_confirmation(self) -> bool:
@@ -78,7 +86,7 @@ class Channels:
         if not self._race:
             if not self._usable() and time.monotonic() >= self._http_until:
                 self._open()
-        elif not self._race[-1].handle and self._race[-1].started.elapsed() >= SPACING_SECONDS:
+        elif not self._race[-1].handle and self._race[-1].started.elapsed() >= _CONNECT_SECONDS:
             # A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
             self._open()
         if self._race and not self._http_works and (attempt.is_in_doubt or not self._usable(attempt)):
@@ -144,6 +152,7 @@ class Channels:
             if self._current:
                 self._current.retire()
             self._current = Channel(self.loop, *result, opening.token, self._timeout)
+            self._current.on_thin = self._note_thin_line
             self._all.add(self._current)
             self._use_http_for(0)
             self._end_race()

@@ -45,18 +45,22 @@ class Hedging:
 
     def _is_only_busy(self, replica: Replica) -> bool:
         """Whether the answers to other calls explain why the attempt there is late."""
-        is_busy = replica.silence() < self._pace.late()
-        return self._last_at[replica].late_by() < (self._pace.overdue() if is_busy else self._pace.late())
+        late_by = self._last_at[replica].late_by()
+        is_busy = replica.silence() < max(self._pace.late(), min(late_by, self._pace.moment()))
+        return late_by < (self._pace.overdue() if is_busy else self._pace.late())
 
     def _choose(self) -> Replica | None:
         """Returns every address before it returns one twice, and none while all have a young attempt."""
         if unasked := [each for each in self.order if each not in self._last_at]:
             # The few hedges that the budget allows must not all go to the same silent replica.
             return min(unasked, key=lambda each: (each is not self._replicas.current, each.is_hedged))
-        again = self._pace.again(len(self.order))
-        return next(
-            (at for at, each in self._last_at.items() if each not in self.open or each.late_by() >= again), None
-        )
+        return next((at for at, each in self._last_at.items() if self._may_repeat(each)), None)
+
+    def _may_repeat(self, earlier: Attempt) -> bool:
+        """Spares an address that has just failed while others are still being asked."""
+        if earlier in self.open:
+            return earlier.late_by() >= self._pace.again(len(self.order))
+        return not self.open or len(self.order) == 1 or earlier.started.elapsed() >= self._pace.moment()
 
     def _pay(self, left: float) -> bool:
         """Takes an attempt from the budget. While that is empty, a random pause is the price."""
@@ -71,7 +75,7 @@ class Hedging:
         replica.is_hedged |= self._awaited is not None
         if (earlier := self._last_at.pop(replica, None)) and self._doubts(earlier, replica):
             attempt.is_in_doubt = True
-            replica.replace(earlier, len(self.order))
+            replica.replace(earlier, len(self.order), self._pace.spacing())
         self.open[attempt], self._last_at[replica] = replica, attempt
         self._awaited, self._paused_until = replica, 0
 
@@ -80,9 +84,11 @@ class Hedging:
 
         A firewall may have dropped it, or the address may lead to several replicas.
         """
-        lacks_leader = (
-            earlier.code in ("no-leader", "too-stale") and replica.address not in self._replicas.members.listed
-        )
+        is_listed = replica.address in self._replicas.members.listed
+        if not earlier.is_sent and len(self.order) > 1 and (is_listed or not self._pace.is_keep_alive):
+            # The cell is busy. Only a lease is worth a second handshake, and only where that may reach another replica.
+            return False
+        lacks_leader = earlier.code in ("no-leader", "too-stale") and not is_listed
         is_in_vain = earlier in self.open or earlier.is_timed_out or lacks_leader
         return is_in_vain and replica.silence() >= self._pace.again(len(self.order))
 

@@ -20,7 +20,7 @@ from contextlib import suppress
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 _SWEEP_SECONDS = 0.5
-_STALL_SECONDS = 1
+_STALL_SECONDS = 2
 
 
 class Loop:
@@ -28,6 +28,8 @@ class Loop:
         # The data of each socket has `transfer` for when it is ready, and `sweep` to end what has run out of time.
         self.selector: selectors.BaseSelector = Selector()
         self._tasks: deque[Callable[[], None]] = deque()
+        # These run once after a round, so that many requests cost one write.
+        self.settling: set[Callable[[], None]] = set()
         self._moved = time.monotonic()
         self._bell, self._ear = socket.socketpair()
         self._bell.setblocking(False)
@@ -46,7 +48,8 @@ class Loop:
 
     def transfer(self) -> None:
         self._ear.recv(4_096)
-        while self._tasks:
+        # Later tasks wait, so that new requests do not hold up the replies.
+        for _ in range(len(self._tasks)):
             self._step(self._tasks.popleft())
 
     def sweep(self) -> None:
@@ -57,6 +60,8 @@ class Loop:
         while True:
             for key, _ in self.selector.select(_SWEEP_SECONDS):
                 self._step(key.data.transfer)
+            while self.settling:
+                self._step(self.settling.pop())
             if time.monotonic() - swept >= _SWEEP_SECONDS:
                 swept = time.monotonic()
                 for key in list(self.selector.get_map().values()):

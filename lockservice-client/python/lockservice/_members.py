@@ -38,9 +38,9 @@ class Members:
         return [*self._given, *self._learnt.copy().values()]
 
     def preferred_to(self, current: Replica) -> Iterator[Replica]:
-        """The given addresses before the current one. One voter is as good as another."""
+        """The given addresses before the current one."""
         for each in self._given:
-            if each is current or (each.address in self.listed and current.address in self.listed):
+            if each is current:
                 return
             yield each
 

@@ -11,7 +11,7 @@ from functools import partial
 
 from ._attempt import Attempt
 from ._channel import suits_channel
-from ._channels import SPACING_SECONDS, Channels
+from ._channels import Channels
 from ._clock import Stopwatch
 from ._connections import Connections
 from ._dialer import Dialer
@@ -51,14 +51,14 @@ class Replica:
         if (channels := self._by_process.get(os.getpid())) and channels.needs_confirmation:
             channels.loop.post(partial(channels.confirm, attempt.channel))
 
-    def replace(self, silent: Attempt, addresses: int) -> None:
+    def replace(self, silent: Attempt, addresses: int, least: float) -> None:
         """Lets further attempts use another connection than this one did.
 
         It does so ever more rarely, because a fleet must not keep a cell without a leader busy with handshakes.
         """
         now = time.monotonic()
         self._first_replaced = self._first_replaced or now
-        spacing = addresses * max(SPACING_SECONDS, (self._last_replaced - self._first_replaced) / 4)
+        spacing = addresses * max(least, (self._last_replaced - self._first_replaced) / 4)
         if now - self._last_replaced >= min(spacing, _LONGEST_SPACING_SECONDS):
             self._last_replaced = now
             self.dialer.turn += 1

@@ -44,8 +44,8 @@ class Replicas:
         # Where a call begins, and how many seconds answers have lately taken.
         self.current = self.members.usable()[0]
         self.round_trip = 0.0
-        # The last answer to any call but a keep-alive, and to a write.
-        self.last_call = self.last_write = Stopwatch()
+        # The last answer to any call but a keep-alive, and the last that needed a leader.
+        self.last_call = self.last_progress = Stopwatch()
         self.was_accepted = False
         self._identity = identity
 

@@ -25,9 +25,14 @@ client = lockservice.Client(
 )
 
 
+# A pipe would mix the long lines of several threads.
+speaking = threading.RLock()
+
+
 def say(line: str) -> None:
     # Without a buffer, because Python aborts if a thread holds its mutex at the exit.
-    os.write(1, f"{line}\n".encode())
+    with speaking:
+        os.write(1, f"{line}\n".encode())
 
 
 class OwnError(Exception):

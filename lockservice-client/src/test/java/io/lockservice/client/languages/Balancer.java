@@ -30,6 +30,7 @@ final class Balancer implements AutoCloseable {
     private int accepted;
     private boolean stalls;
     private volatile long delayMs;
+    private volatile int bytesAMs;
     private volatile boolean hasResumed;
     private volatile boolean isSilent;
     private final AtomicLong sentBytes = new AtomicLong();
@@ -83,6 +84,11 @@ final class Balancer implements AutoCloseable {
         delayMs = delay.toMillis();
     }
 
+    /** Each new connection carries the bytes of its replica at this rate. */
+    void thinOut(int bytesASecond) {
+        bytesAMs = bytesASecond / 1_000;
+    }
+
     /** Breaks all connections. The next one goes to the first of these replicas, or breaks if there are none. */
     synchronized void leadTo(String... replicas) {
         urls = List.of(replicas);
@@ -122,7 +128,10 @@ final class Balancer implements AutoCloseable {
 
     /** Timers with the same delay fire in the order in which they were set. */
     private void carry(NetSocket from, NetSocket to, long lateMs) {
-        if (lateMs == 0) {
+        if (bytesAMs > 0) {
+            from.handler(bytes -> trickle(bytes, from.pause(), to));
+            from.endHandler(ended -> to.close());
+        } else if (lateMs == 0) {
             from.handler(bytes -> {
                 if (HexFormat.of().formatHex(bytes.getBytes()).contains(RESUMES)) {
                     hasResumed = true;
@@ -137,6 +146,18 @@ final class Balancer implements AutoCloseable {
             from.handler(bytes -> vertx.setTimer(lateMs, due -> pass(bytes, to)));
             from.closeHandler(closed -> vertx.setTimer(lateMs, due -> to.close()));
         }
+    }
+
+    private void trickle(Buffer bytes, NetSocket from, NetSocket to) {
+        int length = Math.min(bytes.length(), 1_500);
+        pass(bytes.getBuffer(0, length), to);
+        vertx.setTimer(1 + length / bytesAMs, due -> {
+            if (length < bytes.length()) {
+                trickle(bytes.getBuffer(length, bytes.length()), from, to);
+            } else {
+                from.resume();
+            }
+        });
     }
 
     @Override

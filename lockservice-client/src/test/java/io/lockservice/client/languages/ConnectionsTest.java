@@ -89,8 +89,8 @@ class ConnectionsTest {
                 driver.send("watch", name(driver, "setting-" + i));
                 driver.await("(seen -)", i);
             }
-            String content = "ü".repeat(8_000);
-            for (int i = 0; i < 15; i++) {
+            String content = "ü".repeat(1_000);
+            for (int i = 0; i < 120; i++) {
                 String version = driver.ask("write", name(driver, "file"), content);
                 assertEquals(content + " " + version, driver.ask("read", name(driver, "file")));
             }
@@ -155,6 +155,36 @@ class ConnectionsTest {
                 askAtOnce(driver, 100, "get", "/v1/whoami");
                 assertTrue(further(driver) <= 20, driver::toString);
             });
+        }
+    }
+
+    @Test
+    void aLongReplyOnAThinLineHoldsUpNeitherALeaseNorLaterCalls() throws Exception {
+        try (Balancer line = new Balancer(cell.urls()[0]);
+                Drivers drivers = new Drivers(Language.SMALL, settings(line.url(), Duration.ofSeconds(12), true))) {
+            line.thinOut(30_000);
+            drivers.each(driver -> {
+                String content = "0123456789".repeat(25_000);
+                String version = driver.ask("write", name(driver, "file"), content);
+                driver.ask("lock", name(driver, "lock"));
+                assertEquals(content + " " + version, driver.ask("read", name(driver, "file")));
+                driver.send("read", name(driver, "file"));
+                for (int i = 0; i < 10; i++) {
+                    driver.ask("get", "/v1/whoami");
+                }
+                assertEquals(1, driver.results("read").size(), "the short calls have waited for the long one");
+                assertEquals(List.of(), driver.program.all("^(lost)"));
+            });
+        }
+    }
+
+    @Test
+    void aWaitOfZeroOutlastsASlowCellThatRenewsLeases() throws Exception {
+        try (Relay relay = new Relay(cell.urls()[0]);
+                Drivers drivers = new Drivers(Language.SMALL, settings(relay.urls(), Duration.ofSeconds(4), false))) {
+            relay.set(Relay.Fault.SLOW_LOCKS);
+            // On a slow machine a keep-alive may be late too.
+            drivers.each(driver -> driver.askUntil(token -> token.matches("\\d+"), "lock", name(driver, "lock"), "0"));
         }
     }
 

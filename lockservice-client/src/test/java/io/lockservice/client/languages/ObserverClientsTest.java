@@ -115,6 +115,23 @@ class ObserverClientsTest {
         }
     }
 
+    @Test
+    void aRestartDoesNotPileClientsOntoTheOtherVoters(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC")) {
+            cell.members(4);
+            cell.observer(4);
+            List.of(1, 2, 3, 4).forEach(cell::start);
+            cell.awaitAnswer(4);
+            for (Language each : Language.SMALL) {
+                holder(each, each.driver(each.sources()), cell.uri(1, "") + "," + cell.uri(2, ""));
+            }
+            cell.kill(1);
+            Drivers.each(all, driver -> driver.askUntil(status -> !status.startsWith("error"), "get", WHERE));
+            cell.start(1);
+            awaitAt(1, all);
+        }
+    }
+
     /** Version 9 is the last that knows no observers. */
     private static List<String> releasedJava() {
         String classPath = Release.of(9).clientClassPath() + File.pathSeparator + "target/test-classes";

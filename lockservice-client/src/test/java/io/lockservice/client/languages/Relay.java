@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,8 @@ final class Relay implements AutoCloseable {
         DELETIONS_REFUSED,
         /** Keep-alives and watches get no replies, so a client hears of nothing unless it asks. */
         NO_NEWS,
+        /** Each request for a lock takes three seconds, as in a busy cell. */
+        SLOW_LOCKS,
         /** Nothing passes, and the connections stay open. */
         SILENT
     }
@@ -80,6 +83,9 @@ final class Relay implements AutoCloseable {
     private void relay(HttpExchange exchange, String replica) throws IOException {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
+            if (fault == Fault.SLOW_LOCKS && exchange.getRequestURI().getPath().startsWith("/v1/locks/")) {
+                TimeUnit.SECONDS.sleep(3);
+            }
             if (fault == Fault.DELETIONS_REFUSED && exchange.getRequestMethod().equals("DELETE")) {
                 reply(exchange, 502, "<h1>Bad Gateway</h1>".getBytes(StandardCharsets.UTF_8));
             } else if (!awaitEndOfSilence(false)) {

@@ -11,4 +11,9 @@ class ReleasedCellScenariosTest extends ScenariosTest {
     void prepare(CellProcesses replicas) {
         replicas.useRelease(Release.newest());
     }
+
+    @Override
+    boolean keepsLockOfDeletedFile() {
+        return Release.newest().version() > 10;
+    }
 }
