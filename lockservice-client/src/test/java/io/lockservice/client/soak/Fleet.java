@@ -30,6 +30,9 @@ final class Fleet implements AutoCloseable {
     /** So many programs share a service, an election and a lock. */
     private static final int GROUP = 20;
 
+    /** Each host gets an equal share of the CPU time. With more programs it would starve before the replicas do. */
+    private static final int IN_A_HOST = 100;
+
     final Tally tally;
 
     /** One for each program of the full fleet, with the kinds mixed. */
@@ -37,7 +40,7 @@ final class Fleet implements AutoCloseable {
 
     private final SoakCell cell;
     private final Random random = new Random(1);
-    private final Map<Kind, Host> hosts = new EnumMap<>(Kind.class);
+    private final Map<Kind, List<Host>> hosts = new EnumMap<>(Kind.class);
     private final List<Program> running = new CopyOnWriteArrayList<>();
     private int started;
 
@@ -47,8 +50,9 @@ final class Fleet implements AutoCloseable {
         cell.certificates.renew(TEAMS.stream().map(Subject::client).toList());
         List<Kind> kinds = new ArrayList<>();
         for (Kind kind : Kind.values()) {
-            if (kinds.addAll(Collections.nCopies(sizes.applyAsInt(kind), kind))) {
-                hosts.put(kind, new Host(kind, cell.directory, tally));
+            kinds.addAll(Collections.nCopies(sizes.applyAsInt(kind), kind));
+            for (int left = sizes.applyAsInt(kind); left > 0; left -= IN_A_HOST) {
+                hosts.computeIfAbsent(kind, first -> new ArrayList<>()).add(new Host(kind, cell.directory, tally));
             }
         }
         Collections.shuffle(kinds, random);
@@ -67,18 +71,19 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** A third get only the observer. The clients get the voters in one order, as from a shared configuration. */
+    /** A third get only the observer. The others get the voters in one order if they spread by themselves. */
     private static List<Integer> replicasOf(SoakCell cell, Kind kind, int number) {
-        if (cell.members.contains(SoakCell.OBSERVER) && number / 3 % 3 == 0) {
+        boolean hasObserver = cell.members.contains(SoakCell.OBSERVER);
+        if (hasObserver && number / 3 % 3 == 0) {
             return List.of(SoakCell.OBSERVER);
         }
         List<Integer> voters = new ArrayList<>(CellProcesses.ALL);
-        Collections.rotate(voters, kind == Kind.HTTP ? number : 0);
+        Collections.rotate(voters, kind == Kind.HTTP || hasObserver ? number : 0);
         return voters;
     }
 
-    List<Host> hosts() {
-        return List.copyOf(hosts.values());
+    Map<Kind, List<Host>> hosts() {
+        return Collections.unmodifiableMap(hosts);
     }
 
     /** The programs that run or start, the oldest first. */
@@ -87,7 +92,8 @@ final class Fleet implements AutoCloseable {
     }
 
     CompletableFuture<?> start(Program.Role role) {
-        Host host = Objects.requireNonNull(hosts.get(role.kind()));
+        List<Host> ofKind = Objects.requireNonNull(hosts.get(role.kind()));
+        Host host = ofKind.get(started % ofKind.size());
         Program program = new Program(role.kind() + "-" + started++, role, host, tally);
         running.add(program);
         return program.start(cell, random);
@@ -124,7 +130,7 @@ final class Fleet implements AutoCloseable {
     @Override
     public void close() {
         running.forEach(Program::abandon);
-        hosts.values().forEach(Host::close);
+        hosts.values().stream().flatMap(List::stream).forEach(Host::close);
         tally.close();
     }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * A process that runs all programs of one {@link Kind}, each with a client of its own. Thread-safe.
+ * A process that runs programs of one {@link Kind}, each with a client of its own. Thread-safe.
  *
  * <p>A line of its input has a program's id, a command and the arguments, with tabs between them. A program gets one command at a time,
  * and answers {@code ID done RESULT} or {@code ID failed ERROR}.
@@ -47,7 +47,7 @@ import java.util.function.BiConsumer;
  * <p>{@code ID error TEXT} is a failure in the background, and {@code ID logs TEXT} a line of the client's log.
  */
 final class Host implements AutoCloseable {
-    final Kind kind;
+    private final Kind kind;
     private final Tally tally;
     private final Process process;
     private final PrintWriter input;
@@ -64,7 +64,8 @@ final class Host implements AutoCloseable {
         command.addAll(kind.command(directory));
         process = Programs.withoutUsersJvmOptions(Language.program(command, Map.of()))
                 .redirectErrorStream(false)
-                .redirectError(directory.resolve(kind + ".log").toFile())
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve(kind + ".log").toFile()))
                 .start();
         input = new PrintWriter(process.outputWriter(UTF_8), true);
         new Thread(this::read, "output of " + kind).start();
@@ -93,9 +94,15 @@ final class Host implements AutoCloseable {
         return result(answer);
     }
 
-    Count count() {
-        String[] numbers = ask("host", "count").orElseThrow().split(" ", -1);
-        return new Count(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
+    static Count count(List<Host> hosts) {
+        long calls = 0;
+        long attempts = 0;
+        for (Host each : hosts) {
+            String[] numbers = each.ask("host", "count").orElseThrow().split(" ", -1);
+            calls += Long.parseLong(numbers[0]);
+            attempts += Long.parseLong(numbers[1]);
+        }
+        return new Count(calls, attempts);
     }
 
     long pid() {

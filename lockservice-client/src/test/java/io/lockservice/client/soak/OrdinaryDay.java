@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ final class OrdinaryDay {
     /**
      * Prepares a day.
      *
-     * @param pace the length of the start, of a deployment and of a quiet time
+     * @param pace the length of the start and of a deployment
      * @param cpuPercent the part of the time in which a starved replica runs
      */
     OrdinaryDay(SoakCell cell, Fleet fleet, Prometheus prometheus, Duration pace, int cpuPercent) throws IOException {
@@ -66,6 +67,7 @@ final class OrdinaryDay {
     void run(String names) throws Exception {
         List<Report.Step> steps =
                 Stream.of(names.split(",", -1)).map(this::named).toList();
+        step("canaries", NOBODY, this::tryEachKind);
         step("start", NOBODY, () -> spread(pace, fleet.roles, fleet::start));
         for (Report.Step each : steps) {
             each.take();
@@ -76,7 +78,7 @@ final class OrdinaryDay {
 
     private Report.Step named(String name) {
         return switch (name) {
-            case "quiet" -> () -> step(name, NOBODY, () -> letWork(pace));
+            case "quiet" -> () -> step(name, NOBODY, () -> letWork(pace.dividedBy(2)));
             case "together" -> () -> step(name, NOBODY, this::workTogether);
             case "deploy" -> () -> step(name, NOBODY, () -> spread(pace, fleet.programs(), this::replace));
             case "death" -> () -> step(name, WITHOUT_RETRIES, this::killLeader);
@@ -97,6 +99,17 @@ final class OrdinaryDay {
 
     private void stop(String name, List<Program> programs) throws Exception {
         step(name, NOBODY, () -> spread(pace.dividedBy(3), programs, fleet::stop));
+    }
+
+    /** One program of each kind starts and stops. A host that still loads its code would fail for its own lack of CPU time. */
+    private void tryEachKind() {
+        Set<Kind> tried = EnumSet.noneOf(Kind.class);
+        for (Program.Role role : fleet.roles) {
+            if (tried.add(role.kind())) {
+                result(fleet.start(role));
+            }
+        }
+        fleet.programs().forEach(each -> result(fleet.stop(each)));
     }
 
     private CompletableFuture<?> replace(Program old) {
@@ -185,7 +198,13 @@ final class OrdinaryDay {
     }
 
     private void starve() throws Exception {
-        Tally.Sheet sheet = overload("starve", () -> letWork(STARVATION));
+        Tally.Sheet sheet = report.step("starve", EVERYBODY, () -> {
+            Starvation starvation = new Starvation(cell, cpuPercent);
+            try (starvation) {
+                letWork(STARVATION);
+            }
+            relievedNanos = System.nanoTime();
+        });
         report.check(
                 sheet.percentileMs("read", 50) > LATE_MS, "starve: most reads were not late; lower day.cpuPercent");
         step("after starve", EVERYBODY, this::awaitCalm);
@@ -193,7 +212,10 @@ final class OrdinaryDay {
 
     private void rush() throws Exception {
         List<CompletableFuture<?>> starts = new ArrayList<>();
-        overload("rush", () -> arrive(starts));
+        report.step("rush", EVERYBODY, () -> {
+            arrive(starts);
+            relievedNanos = System.nanoTime();
+        });
         step("after rush", EVERYBODY, () -> {
             starts.forEach(each -> result(each));
             Report.print("  all are in %.1f s after the overload", (System.nanoTime() - relievedNanos) / 1e9);
@@ -205,36 +227,29 @@ final class OrdinaryDay {
     }
 
     /**
-     * Three programs arrive for each that gets in, so the rush fits itself to the machine. To get it going, a quarter of a fleet arrives in
-     * any case. It ends early if the fleet has doubled.
+     * Three programs arrive for each that gets in, so the rush fits itself to the machine. It ends when Go's programs have doubled, and
+     * after {@link #RUSH} at the latest.
      */
     private void arrive(List<CompletableFuture<?>> starts) throws InterruptedException {
-        int most = fleet.roles.size();
+        // The other hosts would run out of CPU time before the replicas do.
+        List<Program.Role> roles =
+                fleet.roles.stream().filter(each -> each.kind() == Kind.GO).toList();
+        int most = roles.size();
         long startNanos = System.nanoTime();
         long nanos = 0;
         long admitted = 0;
-        while (nanos < RUSH.toNanos() && starts.size() < most) {
+        while (starts.size() < most) {
             letWork(Duration.ofMillis(50));
             nanos = System.nanoTime() - startNanos;
             admitted = starts.stream().filter(CompletableFuture::isDone).count();
-            long due = Math.max(RUSH_FACTOR * admitted, most * nanos / RUSH.toNanos() / 4);
+            long due = Math.max(RUSH_FACTOR * admitted, most * nanos / RUSH.toNanos());
             while (starts.size() < Math.min(most, due)) {
-                starts.add(fleet.start(fleet.roles.get(starts.size())));
+                starts.add(fleet.start(roles.get(starts.size())));
             }
         }
         Report.print(
                 "  in a second, %.1f programs arrive and %.1f get in",
                 starts.size() * 1e9 / nanos, admitted * 1e9 / nanos);
-    }
-
-    private Tally.Sheet overload(String name, Report.Step step) throws Exception {
-        return report.step(name, EVERYBODY, () -> {
-            Starvation starvation = new Starvation(cell, cpuPercent);
-            try (starvation) {
-                step.take();
-            }
-            relievedNanos = System.nanoTime();
-        });
     }
 
     private void awaitCalm() {

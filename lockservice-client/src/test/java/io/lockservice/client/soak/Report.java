@@ -39,7 +39,7 @@ final class Report {
     Report(SoakCell cell, Fleet fleet) throws IOException {
         this.cell = cell;
         this.fleet = fleet;
-        fleet.hosts().forEach(each -> counts.put(each.kind, each.count()));
+        fleet.hosts().forEach((kind, hosts) -> counts.put(kind, Host.count(hosts)));
         before = totals();
     }
 
@@ -108,26 +108,26 @@ final class Report {
         String sockets = Programs.run(
                         List.of(Programs.require("ss", "iproute2").toString(), "-Htnp", "state", "established"))
                 .output();
-        fleet.hosts().forEach(each -> printRow(each, sheet, sockets));
+        fleet.hosts().forEach((kind, hosts) -> printRow(kind, hosts, sheet, sockets));
         List.of(sheet.errors(), sheet.losses(), sheet.faults()).forEach(Report::printCommonest);
     }
 
-    private void printRow(Host host, Tally.Sheet sheet, String sockets) {
-        Host.Count count = host.count();
-        Host.Count earlier = Objects.requireNonNull(counts.put(host.kind, count));
+    private void printRow(Kind kind, List<Host> hosts, Tally.Sheet sheet, String sockets) {
+        Host.Count count = Host.count(hosts);
+        Host.Count earlier = Objects.requireNonNull(counts.put(kind, count));
         long calls = count.calls() - earlier.calls();
         long programs = fleet.programs().stream()
-                .filter(each -> each.role.kind() == host.kind)
+                .filter(each -> each.role.kind() == kind)
                 .count();
         long open = sockets.lines()
-                .filter(line -> line.contains("pid=" + host.pid() + ","))
+                .filter(line -> hosts.stream().anyMatch(each -> line.contains("pid=" + each.pid() + ",")))
                 .count();
         print(
                 ROW,
-                host.kind,
+                kind,
                 programs,
-                sheet.errors().stream().filter(each -> each.kind() == host.kind).count(),
-                sheet.losses().stream().filter(each -> each.kind() == host.kind).count(),
+                sheet.errors().stream().filter(each -> each.kind() == kind).count(),
+                sheet.losses().stream().filter(each -> each.kind() == kind).count(),
                 ratio(open, programs),
                 calls == 0 ? "-" : calls,
                 ratio(count.attempts() - earlier.attempts(), calls));

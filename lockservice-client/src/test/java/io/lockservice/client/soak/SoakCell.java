@@ -46,6 +46,7 @@ final class SoakCell implements AutoCloseable {
     private static final String HEAP = "-Xmx128m";
 
     private static final String SETTINGS = """
+            tls: {http: true}
             paxos: {leaseMs: 12000, heartbeatMs: 1000}
             checks: {allowedNetworks: [127.0.0.0/8]}
             journal: {segmentBytes: 16777216}
@@ -85,7 +86,7 @@ final class SoakCell implements AutoCloseable {
         processes.observer(OBSERVER);
         processes.openDns();
         processes.openZooKeeper();
-        processes.configure("tls: {http: true}\n" + settings);
+        processes.configure(settings);
         operator = connect("operator", "operator");
         http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
