@@ -562,12 +562,9 @@ final class Leader {
         return followers.successor();
     }
 
-    /**
-     * Whether the oldest open slot lacks the vote of the {@link #successor}. If so, a leader with a slow disk gains nothing by handing
-     * over, because the successor is slow too.
-     */
-    boolean isWaitingForSuccessorVote() {
-        return !openSlots.isEmpty() && !openSlots.firstEntry().getValue().votes.contains(successor());
+    /** Whether a proposed slot still waits for a majority. */
+    boolean hasOpenSlots() {
+        return !openSlots.isEmpty();
     }
 
     /** Whether {@code replica} is a voter that responds and has nearly the whole log. */

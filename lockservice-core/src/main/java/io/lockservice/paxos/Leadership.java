@@ -26,9 +26,6 @@ public final class Leadership {
     /** Acceptors refuse a candidate that lacks more slots than this, because it would have to catch up before it could lead. */
     private static final long MOST_BEHIND_SLOTS = 1_000;
 
-    /** Number of leases for which a new leader tolerates a slow disk. */
-    private static final int PATIENT_LEASES = 5;
-
     /** Upper bound for the time that a heartbeat reports, to prevent an overflow. */
     private static final long MOST_UNSURE_MS = 365L * 86_400_000;
 
@@ -50,7 +47,6 @@ public final class Leadership {
     private @Nullable Candidate candidacy;
     private @Nullable Leader leader;
     private long unsyncedRoomBytes = Long.MAX_VALUE;
-    private long ledSinceNanos;
 
     Leadership(Membership membership, int self, Settings settings, PaxosHost host, Parts parts) {
         this.membership = membership;
@@ -106,7 +102,7 @@ public final class Leadership {
         if (message instanceof PaxosMessage.Probe probe) {
             boolean willing = leader == null
                     && mayLead(isVoter, probe.chosenSlot())
-                    && acceptor.mayPromiseTo(from, nowNanos)
+                    && isWilling(from, nowNanos)
                     && probe.chosenSlot() >= log.chosenSlot() - MOST_BEHIND_SLOTS;
             if (probe.chosenSlot() < log.chosenSlot()) {
                 // Lets the sender catch up: it may not know the leader, or that it was removed from the cell.
@@ -176,8 +172,9 @@ public final class Leadership {
                 known.forget("no majority has answered for "
                         + leader.silenceOfMajority().describe(nowNanos));
                 giveUp(nowNanos);
-            } else if ((isDiskBehind() || (isDiskSlow(nowNanos) && !leader.isWaitingForSuccessorVote()))
-                    && leader.successor() != 0) {
+            } else if (isDiskBehind() && !leader.hasOpenSlots() && leader.successor() != 0) {
+                // This leader may propose no more. The others have chosen all its slots without its disk, so they can
+                // elect another one. Until then it stays, because it still serves reads and keep-alives.
                 resign(leader.successor(), "its disk is too slow", nowNanos);
             } else {
                 leader.tick(nowNanos);
@@ -210,16 +207,15 @@ public final class Leadership {
     }
 
     /**
-     * Whether the disk of this leader is so slow that another replica should lead. A new leader waits for a while,
-     * because leadership would keep moving if all disks are slow.
+     * Whether this replica could give {@code candidate} a promise soon. A promise needs the disk. An election that stalled disks cannot
+     * finish would only depose a leader that is late for a moment.
      */
-    private boolean isDiskSlow(long nowNanos) {
-        long leaseNanos = settings.get(PAXOS_LEASE_MS) * 1_000_000;
-        return host.unsyncedNanos() >= leaseNanos && nowNanos - ledSinceNanos >= PATIENT_LEASES * leaseNanos;
+    private boolean isWilling(int candidate, long nowNanos) {
+        return acceptor.mayPromiseTo(candidate, nowNanos) && !host.isDiskStalled();
     }
 
     private void probe(long nowNanos) {
-        PaxosMessage.Probe probe = election.probe(acceptor.mayPromiseTo(self, nowNanos), log.chosenSlot(), nowNanos);
+        PaxosMessage.Probe probe = election.probe(isWilling(self, nowNanos), log.chosenSlot(), nowNanos);
         if (election.isWon()) {
             campaign(nowNanos);
             return;
@@ -269,7 +265,6 @@ public final class Leadership {
         Proposer proposer = candidate.proposer();
         candidacy = null;
         known.elected(proposer.number());
-        ledSinceNanos = nowNanos;
         leader = new Leader(
                 membership,
                 self,

@@ -36,9 +36,9 @@ public interface PaxosHost {
     /** Total size of the records that were persisted and are not on disk yet. */
     long unsyncedBytes();
 
-    /** How long the oldest of these records has been waiting. 0 if there is none or the disk is full. */
-    default long unsyncedNanos() {
-        return 0;
+    /** Whether one of these records has waited for {@code paxos.leaseMs}. A candidate waits no longer for a promise. */
+    default boolean isDiskStalled() {
+        return false;
     }
 
     /** Reads chosen entries from the journal for a peer. The result goes to {@link Learner#logRead}. */

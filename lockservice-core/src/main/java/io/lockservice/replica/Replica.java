@@ -344,9 +344,12 @@ public final class Replica {
     }
 
     private void reportToPeers() {
-        boolean canWrite = diskSpace.own() != DiskSpace.NONE
-                && outbox.unsyncedNanos() < settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
+        boolean canWrite = diskSpace.own() != DiskSpace.NONE && !isDiskStalled();
         links.tick(configuration(), new PeerReport.Condition(canWrite, isStopping, isServing()));
+    }
+
+    private boolean isDiskStalled() {
+        return outbox.unsyncedNanos() >= settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
     }
 
     private boolean hasLeader() {
@@ -708,10 +711,9 @@ public final class Replica {
             return outbox.unsyncedBytes();
         }
 
-        /** Does not count the time for which the disk is full, because {@link PeerDiskSpace} handles that. */
         @Override
-        public long unsyncedNanos() {
-            return diskSpace.own() == DiskSpace.NONE ? 0 : outbox.unsyncedNanos();
+        public boolean isDiskStalled() {
+            return Replica.this.isDiskStalled();
         }
 
         @Override

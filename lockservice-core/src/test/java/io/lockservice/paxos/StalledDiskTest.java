@@ -48,7 +48,7 @@ class StalledDiskTest {
     }
 
     @Test
-    void aLeaderWhoseDiskStallsHandsOver() {
+    void aLeaderHandsOverWhenTooMuchWaitsForItsDisk() {
         PaxosFixture.Node leader = cell.elect();
         leader.holdJournal = true;
         for (int i = 0; i < 300 && leader.leading; i++) {
@@ -62,6 +62,31 @@ class StalledDiskTest {
         assertTrue(successor.propose("goes on"));
         cell.run(10);
         assertEquals("goes on", successor.applied().get(successor.applied().size() - 1));
+    }
+
+    /** An election would need the disks that stall, so nobody would serve reads and keep-alives meanwhile. */
+    @Test
+    void aLeaderStaysAndKeepsALimitedAmountInMemoryIfTheOthersCannotDecideWithoutIt() {
+        PaxosFixture.Node leader = cell.elect();
+        PaxosFixture.Node slow = cell.other((id, node) -> node != leader);
+        leader.holdJournal = true;
+        for (int i = 0; leader.unsyncedBytes() <= Leadership.LEAST_UNSYNCED_BYTES - COMMAND_BYTES; i++) {
+            assertTrue(leader.propose(command(i)));
+            cell.run(10);
+        }
+        slow.holdJournal = true;
+        for (int i = 0; i < 20; i++) {
+            assertTrue(leader.propose(command(i)));
+            cell.run(500);
+        }
+        assertTrue(leader.leading);
+        assertTrue(leader.unsyncedBytes() > Leadership.LEAST_UNSYNCED_BYTES);
+        assertTrue(leader.unsyncedBytes() < MOST_BYTES, leader.unsyncedBytes() + " bytes wait for the disk");
+
+        slow.holdJournal = false;
+        cell.run(1_000);
+        assertFalse(leader.leading);
+        assertNotEquals(leader.id, cell.elect().id);
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 /**
  * How much disk space the replicas of the cell have. A replica that is low on disk space tells the leader, and repeats
  * that while it lasts. A replica that reports nothing has enough. The leader lets the state grow only if a majority has
- * enough disk space. It hands over if its own disk is low and a follower has more space.
+ * enough disk space. It hands over if its own disk is low, a follower has more space, and a majority can still write.
  */
 public final class PeerDiskSpace {
     private static final long TELL_EVERY_NANOS = 500_000_000;
@@ -82,7 +82,7 @@ public final class PeerDiskSpace {
         led = leads;
         boolean settled =
                 nowNanos - ownSinceNanos >= SETTLED_NANOS && nowNanos - ledSinceNanos >= HAND_OVER_AFTER_NANOS;
-        if (leads && own != DiskSpace.ENOUGH && settled) {
+        if (leads && own != DiskSpace.ENOUGH && settled && canElect()) {
             handOver(nowNanos);
         }
     }
@@ -100,6 +100,14 @@ public final class PeerDiskSpace {
             saidNanos = nowNanos;
             send.accept(leader, own);
         }
+    }
+
+    /** Whether a majority could write its promise. Otherwise the cell would have no leader for reads and keep-alives either. */
+    private boolean canElect() {
+        Configuration cell = membership.configuration();
+        return cell.isQuorum(cell.voters().stream()
+                .filter(voter -> room(voter) != DiskSpace.NONE && (voter == self || leadership.canLead(voter)))
+                .toList());
     }
 
     private void handOver(long nowNanos) {

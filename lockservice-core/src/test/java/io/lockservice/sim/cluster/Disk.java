@@ -38,6 +38,7 @@ public final class Disk {
     private final Checkpoints checkpoints;
     private final boolean hidesUnsynced;
     private long usualNanos;
+    private long stalledUntilNanos;
     private long process;
     private boolean syncing;
     private boolean readsQueue;
@@ -238,6 +239,11 @@ public final class Disk {
         usualNanos = newUsualNanos;
     }
 
+    /** Lets no sync end within the next {@code nanos}. */
+    public void stall(long nanos) {
+        stalledUntilNanos = Math.max(stalledUntilNanos, scheduler.now() + nanos);
+    }
+
     /** Sets whether some reads are delayed for a long time by others. */
     public void queueReads(boolean queue) {
         readsQueue = queue;
@@ -294,10 +300,18 @@ public final class Disk {
             return;
         }
         syncing = true;
-        int batch = unsynced.size();
+        endSyncAfter(usualNanos / 2 + random.nextLong(usualNanos + 1), unsynced.size());
+    }
+
+    private void endSyncAfter(long nanos, int batch) {
         long starter = process;
-        scheduler.after(usualNanos / 2 + random.nextLong(usualNanos + 1), () -> {
-            if (starter == process) {
+        scheduler.after(nanos, () -> {
+            if (starter != process) {
+                return;
+            }
+            if (scheduler.now() < stalledUntilNanos) {
+                endSyncAfter(stalledUntilNanos - scheduler.now(), batch);
+            } else {
                 synced(batch);
             }
         });

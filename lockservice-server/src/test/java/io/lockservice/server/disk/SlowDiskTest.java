@@ -3,7 +3,6 @@ package io.lockservice.server.disk;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
@@ -22,17 +21,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose disk takes seconds for a sync hands over, with real journals and the default settings. */
+/** A leader whose disk takes seconds for a sync stays, with real journals and the default settings. */
 @Tag("slow")
 class SlowDiskTest {
     private static final long SYNC_MS = 2_000;
-    private static final long PATIENT_NANOS = 6 * PAXOS_LEASE_MS.standard() * 1_000_000;
+    private static final long SLOW_NANOS = 8 * PAXOS_LEASE_MS.standard() * 1_000_000;
     private static final JournalSettings JOURNAL = new JournalSettings(1 << 20, 1 << 20, 1 << 18);
 
     private final List<SlowJournal> journals = new ArrayList<>();
 
     @Test
-    void aLeaderWhoseDiskIsSlowHandsOver(@TempDir Path directory) throws Exception {
+    void aLeaderWhoseDiskIsSlowStaysAndWrites(@TempDir Path directory) throws Exception {
         WiredDrivers.Sizes sizes = new WiredDrivers.Sizes(JOURNAL, Settings.DEFAULT);
         try (WiredDrivers cell = new WiredDrivers(directory, 3, sizes, journal -> {
             SlowJournal slow = new SlowJournal(journal);
@@ -41,21 +40,14 @@ class SlowDiskTest {
         })) {
             Waiting.until("somebody leads", () -> cell.leader() != 0);
             int leader = cell.leader();
-            // A new leader tolerates a slow disk for a while.
-            long ledSinceNanos = System.nanoTime();
-            while (System.nanoTime() - ledSinceNanos < PATIENT_NANOS) {
-                write(cell, leader);
-            }
-            assertEquals(leader, cell.leader());
+            write(cell, leader);
 
             journals.get(leader - 1).syncTakes(SYNC_MS);
-            while (cell.leader() == leader || cell.leader() == 0) {
-                write(cell, leader % 3 + 1);
+            long sinceNanos = System.nanoTime();
+            for (int i = 0; System.nanoTime() - sinceNanos < SLOW_NANOS; i++) {
+                write(cell, i % 3 + 1);
+                assertEquals(leader, cell.leader());
             }
-            int successor = cell.leader();
-            assertNotEquals(leader, successor);
-            write(cell, leader);
-            assertEquals(successor, cell.leader());
             assertEquals(List.of(), cell.failures());
         }
     }
