@@ -10,6 +10,11 @@ name: ""
 # The cluster's DNS domain, without a dot at its end. cert-manager's certificates have the full names of the Services and pods in it.
 clusterDomain: cluster.local
 
+# true: the replicas have full host names, such as NAME-1.NAME-replicas.NAMESPACE.svc.cluster.local. Set it for each new cell. It needs the
+# right `clusterDomain`, and certificates with these names. With false, clients in other namespaces cannot reach a single replica, and
+# replicas ask the DNS outside the cluster first. For a running cell, see "Give the replicas full names" in the manual.
+fullNames: false
+
 image:
   repository: lockservice
   # Default: the chart's appVersion.

@@ -35,13 +35,18 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
   placement: {{ pick $observers "nodeSelector" "tolerations" | toJson }}
 {{- end }}
 
+{{- /* What follows the name of a Service in its full host name. An upgrade with --reuse-values may lack `clusterDomain`. */}}
+{{- define "lockservice.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain | default "cluster.local" }}
+{{- end }}
+
 {{- define "lockservice.members" -}}
 {{- range $group := include "lockservice.groups" . | fromYamlArray }}
 {{- range $id := untilStep (int .first) (int (add .first .count)) 1 }}
 - id: {{ $id }}
   group: {{ quote $group.name }}
   pod: {{ $group.name }}-{{ $id }}
-  host: {{ $group.name }}-{{ $id }}.{{ $group.name }}-replicas
+  host: {{ $group.name }}-{{ $id }}.{{ $group.name }}-replicas{{ if $.Values.fullNames }}.{{ include "lockservice.domain" $ }}{{ end }}
   {{- if $group.observes }}
   observer: true
   {{- end }}
@@ -98,7 +103,7 @@ tokenFile: kubernetes.token
   {{- $_ := set $config "security" (set ($config.security | default dict) "jwt" $issuers) }}
 {{- end }}
 {{- if and ($config.dns).zones (not ($config.dns).nameServers) }}
-  {{- $server := printf "%s-dns.%s.svc.%s" $name .Release.Namespace (.Values.clusterDomain | default "cluster.local") }}
+  {{- $server := printf "%s-dns.%s" $name (include "lockservice.domain" .) }}
   {{- $_ := set $cell "dns" (dict "nameServers" (list $server)) }}
 {{- end }}
 {{- with .Values.zookeeper.plainPrincipal }}

@@ -1,8 +1,6 @@
 {{- $name := include "lockservice.name" . }}
 {{- $values := .Values.tls.certManager }}
 {{- $namespace := .Release.Namespace }}
-{{- /* `helm upgrade --reuse-values` leaves out the default of a value that the installed chart lacks. */}}
-{{- $domain := .Values.clusterDomain | default "cluster.local" }}
 {{- if $values.issuer }}
 {{- range include "lockservice.members" . | fromYamlArray }}
 {{- $id := .id }}
@@ -19,11 +17,11 @@ spec:
   commonName: replica-{{ $id }}
   dnsNames:
     {{- /* A client checks the name as it was given, and a pod's search path finds a host by each of these. */}}
-    {{- range $host := list .host .group (printf "%s-replicas" .group) }}
+    {{- range $host := list (printf "%s.%s-replicas" .pod .group) .group (printf "%s-replicas" .group) }}
     - {{ $host }}
     - {{ $host }}.{{ $namespace }}
     - {{ $host }}.{{ $namespace }}.svc
-    - {{ $host }}.{{ $namespace }}.svc.{{ $domain }}
+    - {{ $host }}.{{ include "lockservice.domain" $ }}
     {{- end }}
     - localhost
     {{- range $values.dnsNames }}
