@@ -136,6 +136,9 @@ public final class Leadership {
         if (acceptor.promised().isAbove(before)) {
             election.seen(acceptor.promised());
             giveUp(nowNanos);
+            if (from == known.id()) {
+                known.forget("replica " + from + " has called a new election; its log says why");
+            }
             known.forgetSilent(nowNanos);
         }
         if (acceptor.promised().equals(prepare.number())) {

@@ -101,6 +101,15 @@ class PausesTest {
     }
 
     @Test
+    void aLeaderThatStandsAgainWasNotSilent() {
+        followers.forEach(Host::stop);
+        cell.run(2_500);
+        followers.forEach(Host::goOn);
+        cell.run(1_000);
+        assertReason(follower, "replica " + leader + " has called a new election.*");
+    }
+
+    @Test
     void aHandOverIsNoSilence() {
         cell.resign(leader);
         cell.run(500);
