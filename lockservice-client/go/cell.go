@@ -120,9 +120,11 @@ func (c *cell) served(a *attempt) {
 		c.current.Store(a.replica)
 	}
 	c.budget.add(forEachAnswer)
-	// A wait that a change has ended says nothing about the line.
-	if took := since(a.started) - a.wait; took >= 0 {
-		c.roundTrip.Store(int64(longer(took, (time.Duration(c.roundTrip.Load())+took)/2)))
+	if took, before := since(a.started)-a.wait, time.Duration(c.roundTrip.Load()); took >= 0 {
+		c.roundTrip.Store(int64(longer(took, (before+took)/2)))
+	} else {
+		// A wait that a change has ended gives only an upper bound. A follower may get no other answers.
+		c.roundTrip.Store(int64(shorter(before, since(a.started))))
 	}
 }
 

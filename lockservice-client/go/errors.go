@@ -88,8 +88,8 @@ func advised(err error, kind *Error, advice string) error {
 func withoutEffect(err error) error {
 	var failed *Error
 	if errors.As(err, &failed) && failed.Is(ErrOutcomeUnknown) {
-		if failed.cause == ErrClosed {
-			return ErrClosed
+		if failed.cause == ErrClosed || errors.Is(failed.cause, errUnauthenticated) {
+			return failed.cause
 		}
 		return ErrUnavailable.because(failed.cause)
 	}

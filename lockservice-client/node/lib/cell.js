@@ -122,9 +122,10 @@ class Cell {
         this.wasAccepted = true;
         if (this.current.silenceMs() >= elapsed()) this.current = replica;
         this.budget.add();
-        // A wait that a change has ended says nothing about the line.
         const tookMs = elapsed() - waitMs;
         if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
+        // A wait that a change has ended gives only an upper bound. A follower may get no other answers.
+        else this.roundTripMs = Math.min(this.roundTripMs, elapsed());
     }
 
     /** @param {Replica} at */

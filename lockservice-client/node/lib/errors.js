@@ -28,7 +28,10 @@ const closed = () => new LockServiceError('closed', 'this client is closed');
 const hasCode = (error, ...codes) => error instanceof LockServiceError && codes.includes(error.code);
 
 /** For a write whose session is closed after a failure, which undoes the write. @param {unknown} error */
-const withoutEffect = (error) => (error instanceof OutcomeUnknownError ? unavailable(error.cause) : error);
+function withoutEffect(error) {
+    if (!(error instanceof OutcomeUnknownError)) return error;
+    return hasCode(error.cause, 'unauthenticated') ? error.cause : unavailable(error.cause);
+}
 
 /**
  * Replaces the cell's advice in a refusal with this code. That follows the last semicolon, and is for users of HTTP.

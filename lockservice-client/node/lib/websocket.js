@@ -63,8 +63,10 @@ class Frames {
             if (kind > CLOSE) continue;
             this.#message = Buffer.concat([this.#message, payload]);
             if (first & FINAL_BIT) {
-                yield this.#message;
+                // The reader may ask isInMessage while it handles this one.
+                const whole = this.#message;
                 this.#message = Buffer.alloc(0);
+                yield whole;
             }
         }
     }

@@ -5,8 +5,10 @@ const assert = require('node:assert/strict');
 const dns = require('node:dns/promises');
 const { once } = require('node:events');
 const { createServer } = require('node:http');
+const { Socket } = require('node:net');
 const { test } = require('node:test');
 const { Client } = require('../lib/index.js');
+const { Frames } = require('../lib/websocket.js');
 
 const connect = () => new Client({ leaseMs: 600_000, timeoutMs: 60_000 });
 
@@ -159,6 +161,15 @@ test('a silent name server and a dead address stop no connection', async (t) => 
     const client = new Client({ cell: `cell.invalid:${Object(server.address()).port}`, timeoutMs: 60_000 });
     for (let i = 0; i < 2; i++) assert.equal(String((await client.request('GET', '/v1/whoami')).body), 'here');
     await client.close();
+});
+
+test('a whole message does not look like a long reply, which would keep keep-alives off the channel', () => {
+    const frames = new Frames(new Socket());
+    const hello = Buffer.from([0x81, 2, ...Buffer.from('{}')]);
+    assert.deepEqual(
+        Array.from(frames.read(hello), () => frames.isInMessage()),
+        [false],
+    );
 });
 
 test('bad settings fail at once and show no secret', async () => {

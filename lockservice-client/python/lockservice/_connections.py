@@ -79,8 +79,11 @@ class Connections:
 
     def _keep(self, connection: http.client.HTTPConnection) -> None:
         self._idle.append((connection, Stopwatch(), os.getpid()))
+        self.close_expired()
+
+    def close_expired(self) -> None:
         with suppress(IndexError):
-            if self._is_closed or self._idle[0][1].elapsed() >= IDLE_SECONDS:
+            while self._idle and (self._is_closed or self._idle[0][1].elapsed() >= IDLE_SECONDS):
                 self._idle.popleft()[0].close()
 
     def _take(self, idle_at_most: float) -> http.client.HTTPConnection | None:

@@ -69,6 +69,14 @@ def advise(error: Error, advice: str) -> None:
     error.args = (error.code, error.detail, error.problem)
 
 
+def without_effect(error: Error, what: str) -> Error:
+    """For a write whose session is closed after a failure, which undoes the write."""
+    last = error.__cause__ or error
+    if isinstance(last, Error) and last.code == "unauthenticated":
+        return refusal(last.problem)
+    return Unavailable("unavailable", f"{what}: {last}")
+
+
 def refusal(problem: dict[str, Any]) -> Error:
     """The error for a problem that the cell has sent."""
     return _BY_CODE.get(problem["code"], Error)(problem["code"], problem.get("detail", ""), problem)

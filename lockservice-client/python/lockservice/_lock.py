@@ -13,7 +13,18 @@ from typing import Any, TypeVar
 from ._call import Timing
 from ._cell import BRIEF_SECONDS, path_of
 from ._clock import Stopwatch, backoff, pause
-from ._errors import Closed, Error, LockHeld, LockLost, NotFound, OutcomeUnknown, SessionExpired, Unavailable, advise
+from ._errors import (
+    Closed,
+    Error,
+    LockHeld,
+    LockLost,
+    NotFound,
+    OutcomeUnknown,
+    SessionExpired,
+    Unavailable,
+    advise,
+    without_effect,
+)
 from ._replicas import log
 from ._session import Block, Session, Sessions
 
@@ -95,8 +106,7 @@ class Lock:
                 self._check_wanted()
                 goes_on = (self._is_candidate or cell.replicas.was_accepted) and self._left() > 0
                 if not goes_on and isinstance(error, (OutcomeUnknown, SessionExpired, NotFound)):
-                    why = error.__cause__ or error
-                    raise Unavailable("unavailable", f"{self.name} was not acquired: {why}") from error
+                    raise without_effect(error, f"{self.name} was not acquired") from error
                 # The node is missing only if somebody has deleted it during the request.
                 if not goes_on or not (cell.is_temporary(error) or isinstance(error, NotFound)):
                     raise

@@ -80,9 +80,14 @@ class Replicas:
         if self.current.silence() >= attempt.started.elapsed():
             self.current = replica
         self.budget.add()
-        # A wait that a change has ended says nothing about the line.
+        # The channel carries most calls, so no further HTTP request may come to do this.
+        for each in self.members.usable():
+            each.connections.close_expired()
         if (took := attempt.started.elapsed() - attempt.wait) >= 0:
             self.round_trip = max(took, (self.round_trip + took) / 2)
+        else:
+            # A wait that a change has ended gives only an upper bound. A follower may get no other answers.
+            self.round_trip = min(self.round_trip, attempt.started.elapsed())
 
     def failed(self, replica: Replica) -> None:
         self.own.missed(replica.address)

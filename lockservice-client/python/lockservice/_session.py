@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 from ._call import Timing
 from ._cell import BRIEF_SECONDS, Cell, Turns
 from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause, spread
-from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable
+from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable, without_effect
 from ._replicas import Response, log
 
 # The cell's clock may be faster by this share, as its setting clock.driftPercent allows by default.
@@ -85,7 +85,7 @@ class Sessions:
             ).json()
         except OutcomeUnknown as error:
             self.check_open()
-            raise Unavailable("unavailable", f"no session was opened: {error.__cause__}") from error
+            raise without_effect(error, "no session was opened") from error
         session = Session(self, opened, sent)
         if self.is_closing():
             session._close(0)

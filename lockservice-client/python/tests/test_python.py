@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import http.client
 import os
 import signal
 import socket
@@ -328,6 +329,14 @@ class PythonTest(CellTest):
         answers: SimpleQueue[object] = SimpleQueue()
         own_loop().post(lambda: answers.put(self.client.leader(self.name)))
         self.assertIsNone(answers.get(timeout=60))
+
+    def test_a_call_on_the_channel_closes_the_expired_http_connections(self) -> None:
+        close = http.client.HTTPConnection.close
+        self.client.write(self.name, bytes(3_000))
+        expire = patch("lockservice._connections.IDLE_SECONDS", 0)
+        with expire, patch("http.client.HTTPConnection.close", autospec=True, side_effect=close) as closing:
+            self.client.leader(self.name)
+        closing.assert_called()
 
     def test_a_timeout_may_be_endless(self) -> None:
         with lockservice.Client(timeout=float("inf")) as client, client.lock(self.name, note="me"):

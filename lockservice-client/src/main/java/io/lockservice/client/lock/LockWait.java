@@ -12,6 +12,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.protocol.Checked;
@@ -184,7 +185,9 @@ public final class LockWait {
                     this::ask);
         } else if (failure instanceof OutcomeUnknownException unknown) {
             // The client releases whatever the cell may have granted.
-            held.fail(unavailable(Retries.lastAttempt(unknown), unknown));
+            Throwable last = unknown.getCause();
+            boolean isRefused = last != null && Finality.of(last) == Finality.UNAUTHENTICATED;
+            held.fail(isRefused ? last : unavailable(Retries.lastAttempt(unknown), unknown));
         } else if (failure instanceof LockHeldException busy && busy.holders().isEmpty() && !isLastTry) {
             tryOnceMore();
         } else {

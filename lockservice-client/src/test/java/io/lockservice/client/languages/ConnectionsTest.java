@@ -2,13 +2,17 @@ package io.lockservice.client.languages;
 
 import static io.lockservice.process.Capability.LINUX;
 import static io.lockservice.process.Waiting.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -178,6 +183,29 @@ class ConnectionsTest {
         }
     }
 
+    /** A follower that still took the line for slow would pause for over a second after each change. */
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void aFollowerCatchesUpOnceAnswersAreFastAgain(Language language) throws Exception {
+        String service = "catches-up-" + language;
+        try (Balancer line = new Balancer(cell.urls()[0]);
+                Driver follower = new Driver(language, language.sources(), settings(line.url(), LONG, true));
+                Driver other = new Driver(language, language.sources(), settings(cell.urls()[0], LONG, true))) {
+            line.delayReplies(Duration.ofSeconds(1));
+            assertEquals("ok", other.ask("register", service, "first"));
+            follower.send("follow", service);
+            follower.awaitLine("follows first");
+            line.delayReplies(Duration.ZERO);
+            line.leadTo(cell.urls()[0]);
+            assertTimeout(Duration.ofSeconds(40), () -> {
+                for (int i = 0; i < 50; i++) {
+                    other.ask("register", service, "instance-" + i + "-of-50");
+                    follower.awaitLine("follows instance-" + i + "-of-50");
+                }
+            });
+        }
+    }
+
     @Test
     void aWaitOfZeroOutlastsASlowCellThatRenewsLeases() throws Exception {
         try (Relay relay = new Relay(cell.urls()[0]);
@@ -185,6 +213,33 @@ class ConnectionsTest {
             relay.set(Relay.Fault.SLOW_LOCKS);
             // On a slow machine a keep-alive may be late too.
             drivers.each(driver -> driver.askUntil(token -> token.matches("\\d+"), "lock", name(driver, "lock"), "0"));
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void aRefusedTokenIsNoOutageAlthoughAnEarlierAttemptHadNoAnswer(Language language) throws Exception {
+        byte[] refusal = "{\"status\":401,\"code\":\"unauthenticated\",\"detail\":\"expired\"}".getBytes(UTF_8);
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.createContext("/", exchange -> {
+            try (exchange) {
+                if (isFirst.getAndSet(false)) {
+                    exchange.sendResponseHeaders(504, -1);
+                } else {
+                    exchange.getResponseHeaders().set("Lockservice-Replica", "1");
+                    exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
+                    exchange.sendResponseHeaders(401, refusal.length);
+                    exchange.getResponseBody().write(refusal);
+                }
+            }
+        });
+        proxy.start();
+        String url = "http://127.0.0.1:" + proxy.getAddress().getPort();
+        try (Driver driver = new Driver(language, language.sources(), settings(url, LONG, false))) {
+            assertEquals("error unauthenticated", driver.ask("lock", name(driver, "lock")));
+        } finally {
+            proxy.stop(0);
         }
     }
 

@@ -1,0 +1,33 @@
+package io.lockservice.client.lock;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.client.ClientFixture;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.internal.session.SessionKeeper;
+import io.lockservice.client.virtual.ScriptedNetwork;
+import io.vertx.core.Future;
+import org.junit.jupiter.api.Test;
+
+/** Uses virtual time. */
+class LockWaitTest {
+    private final ClientFixture fixture = new ClientFixture();
+
+    @Test
+    void aRefusedTokenIsNoOutageAlthoughAnEarlierAttemptHadNoAnswer() {
+        fixture.network.proxy(call -> fixture.network.calls().isEmpty()
+                ? ScriptedNetwork.page(504)
+                : ScriptedNetwork.refusal(401, "unauthenticated"));
+        Future<HeldLock> held = new LockWait(
+                        new SessionKeeper(fixture.client(), SessionOptions.named("own")),
+                        LockWait.Wanted.lock("/ls/local/job", LockOptions.exclusive(), leaseMs -> 0),
+                        null,
+                        System.getLogger("test"))
+                .begin();
+        fixture.time.advanceMs(20_000);
+        assertEquals(
+                "unauthenticated",
+                ClientFixture.failure(LockServiceException.class, held).code());
+    }
+}
