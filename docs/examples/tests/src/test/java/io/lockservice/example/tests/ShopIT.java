@@ -4,6 +4,7 @@ import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.client.Operation;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceInstance;
@@ -27,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class ShopIT extends ExampleFixture {
     private static final int SOME = 20;
 
-    /** Short, because the test waits for it, but long enough that no lease ends on a busy machine. */
-    private static final String LEASE_MS = "3000";
+    /** No lease ends on a busy machine. The test ends the session of a killed instance itself. */
+    private static final String LEASE_MS = "600000";
 
     private final NameRegistry registry = NameRegistry.of(cell.client(), "test");
     private final Vertx vertx = Vertx.vertx();
@@ -55,7 +56,11 @@ class ShopIT extends ExampleFixture {
         RunningProgram second = run("prices", "b");
         run("storefront", "a");
         awaitFound("stock", "a");
-        awaitFound("prices", "a", "b");
+        String ofFirst = awaitFound("prices", "a", "b").stream()
+                .filter(each -> each.id().equals("a"))
+                .findFirst()
+                .orElseThrow()
+                .session();
         String tea = "http://" + awaitFound("storefront", "a").get(0).hostAndPort() + "/items/tea";
         try (Shopper byName = Shopper.begin(tea);
                 Shopper byDns = Shopper.begin(tea + "?by=dns")) {
@@ -65,6 +70,7 @@ class ShopIT extends ExampleFixture {
             first.kill();
             assertEquals(Set.of("prices/b"), byName.pricesOfNext(SOME));
             assertEquals(Set.of("prices/b"), byDns.pricesOfNext(SOME));
+            LockServiceCell.await(cell.client().execute(Operation.delete("/v1/sessions/" + ofFirst)));
             awaitFound("prices", "b");
             awaitInDns("b.prices.service.test.ls");
 
