@@ -43,7 +43,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The tags of the tests that only .ci/full runs. Each is the name of a part there. -->
-    <tests.parts>clients | console | day | examples | hosts | mutants | power | programs | releases | slow | zookeeper</tests.parts>
+    <tests.parts>clients | console | day | examples | hosts | mutants | power | programs | releases | rough | slow | zookeeper</tests.parts>
     <tests.left.out>long | manual | ${tests.parts}</tests.left.out>
     <!-- A module that sets this to false compiles the shared fixtures with its tests. A test jar would be missing in a build without tests. -->
     <fixtures.skip>true</fixtures.skip>

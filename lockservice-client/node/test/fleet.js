@@ -23,8 +23,15 @@ function say(...words) {
  * @param {string[]} settings
  * @returns {Commands}
  */
-function open(id, [cell, authority, certificate, key]) {
-    const client = new Client({ cell, authority, certificate, key, name: id, log: (line) => say(id, 'logs', line) });
+function open(id, [cell, authority, certificate, key, discovers]) {
+    const files = authority ? { authority, certificate, key } : {};
+    const client = new Client({
+        cell,
+        ...files,
+        discoverReplicas: discovers === 'true',
+        name: id,
+        log: (line) => say(id, 'logs', line),
+    });
 
     /**
      * Runs `work`, and again a second after it has ended.

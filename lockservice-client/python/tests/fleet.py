@@ -30,9 +30,16 @@ class Log(logging.Handler):
 class Program:
     """Each public method is a command."""
 
-    def __init__(self, name: str, urls: str, authority: str, certificate: str, key: str) -> None:
+    def __init__(self, name: str, urls: str, authority: str, certificate: str, key: str, discovers: str) -> None:
         self._id = name
-        self._client = lockservice.Client(urls, authority=authority, certificate=certificate, key=key, name=name)
+        self._client = lockservice.Client(
+            urls,
+            authority=authority or None,
+            certificate=certificate or None,
+            key=key or None,
+            discover_replicas=discovers == "true",
+            name=name,
+        )
         self._closed = threading.Event()
 
     def _keep(self, work: Callable[[], object]) -> None:

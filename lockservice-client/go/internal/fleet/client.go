@@ -14,9 +14,9 @@ type withClient struct {
 	client *lockservice.Client
 }
 
-func openWithClient(l life, urls []string, authority, certificate, key string) (program, error) {
+func openWithClient(l life, w way) (program, error) {
 	client, err := lockservice.New(lockservice.Options{
-		Cell: urls, Authority: authority, Certificate: certificate, Key: key, Name: l.id,
+		Cell: w.urls, Authority: w.authority, Certificate: w.certificate, Key: w.key, NoDiscovery: !w.discovers, Name: l.id,
 		Logf: func(format string, arguments ...any) { say(l.id, "logs", fmt.Sprintf(format, arguments...)) },
 	})
 	return &withClient{l, client}, err

@@ -26,6 +26,13 @@ type life struct {
 	end context.CancelFunc
 }
 
+// A way says how a program reaches the cell.
+type way struct {
+	urls                        []string
+	authority, certificate, key string
+	discovers                   bool
+}
+
 func say(words ...any) {
 	fmt.Println(strings.Join(strings.Fields(fmt.Sprintln(words...)), " "))
 }
@@ -57,7 +64,7 @@ func run(id, command string, arguments []string) (any, error) {
 			open = openPlain
 		}
 		ctx, end := context.WithCancel(context.Background())
-		opened, err := open(life{id, ctx, end}, strings.Split(arguments[0], ","), arguments[1], arguments[2], arguments[3])
+		opened, err := open(life{id, ctx, end}, way{strings.Split(arguments[0], ","), arguments[1], arguments[2], arguments[3], arguments[4] == "true"})
 		programs.Store(id, opened)
 		return "", err
 	case "close":

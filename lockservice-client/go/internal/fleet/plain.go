@@ -36,16 +36,16 @@ type reply struct {
 	Removed            []string
 }
 
-func openPlain(l life, urls []string, authority, certificate, key string) (program, error) {
-	trusted, err := os.ReadFile(authority)
+func openPlain(l life, w way) (program, error) {
+	trusted, err := os.ReadFile(w.authority)
 	if err != nil {
 		return nil, err
 	}
-	own, err := tls.LoadX509KeyPair(certificate, key)
+	own, err := tls.LoadX509KeyPair(w.certificate, w.key)
 	config := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{own}}
 	config.RootCAs.AppendCertsFromPEM(trusted)
 	client := func() *http.Client { return &http.Client{Transport: &http.Transport{TLSClientConfig: config}} }
-	return &plain{life: l, urls: urls, client: client(), holder: &plain{life: l, urls: urls, client: client()}}, err
+	return &plain{life: l, urls: w.urls, client: client(), holder: &plain{life: l, urls: w.urls, client: client()}}, err
 }
 
 func (p *plain) do(command, name string) (any, error) {

@@ -17,7 +17,6 @@ import io.lockservice.local.LocalCell;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
-import io.lockservice.server.FreePorts;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -399,26 +398,9 @@ class ScenariosTest {
     @Test
     @Tag("clients")
     void aLockOutlastsAReplicaBehindNginx(@TempDir Path directory) throws Exception {
-        String address = "127.0.0.1:" + FreePorts.take(1).get(0);
-        String manual = Files.readString(Path.of("../docs/running/proxy.md"));
-        String printed = manual.split("```nginx\n", -1)[1].split("```", -1)[0].replace("8081", address);
-        for (int id : CellProcesses.ALL) {
-            printed =
-                    printed.replace("10.77.0." + id + ":7301", cell.uri(id, "").getAuthority());
-        }
-        Files.writeString(directory.resolve("nginx.conf"), """
-                daemon off; master_process off; pid nginx.pid; events {}
-                http {
-                    access_log off;
-                    client_body_temp_path a; proxy_temp_path b; fastcgi_temp_path c; uwsgi_temp_path d; scgi_temp_path e;
-                    %s
-                }""".formatted(printed));
-        String nginx = Programs.require("nginx", "nginx-light").toString();
-        Process proxy = Programs.start(
-                List.of(nginx, "-p", directory.toString(), "-c", "nginx.conf", "-e", "error.log"),
-                directory.resolve("nginx.out"));
         int leader = cell.awaitLeader(0);
-        try (Drivers drivers = drivers("http://" + address, Duration.ofSeconds(30), PATIENT)) {
+        try (PrintedProxy.Running nginx = PrintedProxy.NGINX.start(cell, directory);
+                Drivers drivers = drivers(nginx.url(), Duration.ofSeconds(30), PATIENT)) {
             drivers.each(driver -> {
                 lock(driver);
                 watch(driver);
@@ -435,7 +417,6 @@ class ScenariosTest {
                 assertFalse(exists(path("nodes", driver, "lock")));
             });
         } finally {
-            Programs.kill(proxy);
             cell.kill(leader);
             cell.start(leader);
         }

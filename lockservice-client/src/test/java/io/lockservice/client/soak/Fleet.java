@@ -1,5 +1,6 @@
 package io.lockservice.client.soak;
 
+import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
 import static io.lockservice.process.Waiting.untilAsserted;
 import static java.util.stream.Collectors.groupingBy;
@@ -7,11 +8,12 @@ import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.certs.Subject;
-import io.lockservice.process.CellProcesses;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +21,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -44,7 +49,9 @@ final class Fleet implements AutoCloseable {
     private final List<Program> running = new CopyOnWriteArrayList<>();
     private int started;
 
-    Fleet(SoakCell cell, ToIntFunction<Kind> sizes) throws IOException, InterruptedException {
+    /** {@code ways} gives the way of each program, from its kind and its place in the fleet. */
+    Fleet(SoakCell cell, ToIntFunction<Kind> sizes, BiFunction<Kind, Integer, Program.Way> ways)
+            throws IOException, InterruptedException {
         this.cell = cell;
         tally = new Tally(cell.directory.resolve("errors.log"));
         cell.certificates.renew(TEAMS.stream().map(Subject::client).toList());
@@ -61,7 +68,7 @@ final class Fleet implements AutoCloseable {
                 .mapToObj(number -> new Program.Role(
                         kinds.get(number),
                         TEAMS.get(number % TEAMS.size()),
-                        replicasOf(cell, kinds.get(number), number),
+                        ways.apply(kinds.get(number), number),
                         "web-" + number % services,
                         "web-" + (number + 1) % services))
                 .toList();
@@ -69,17 +76,6 @@ final class Fleet implements AutoCloseable {
         for (int job = 0; job < Program.JOBS; job++) {
             cell.operator.write(Program.DIRECTORY + "/" + job, Program.JOB);
         }
-    }
-
-    /** A third get only the observer. The others get the voters in one order if they spread by themselves. */
-    private static List<Integer> replicasOf(SoakCell cell, Kind kind, int number) {
-        boolean hasObserver = cell.members.contains(SoakCell.OBSERVER);
-        if (hasObserver && number / 3 % 3 == 0) {
-            return List.of(SoakCell.OBSERVER);
-        }
-        List<Integer> voters = new ArrayList<>(CellProcesses.ALL);
-        Collections.rotate(voters, kind == Kind.HTTP || hasObserver ? number : 0);
-        return voters;
     }
 
     Map<Kind, List<Host>> hosts() {
@@ -94,7 +90,8 @@ final class Fleet implements AutoCloseable {
     CompletableFuture<?> start(Program.Role role) {
         List<Host> ofKind = Objects.requireNonNull(hosts.get(role.kind()));
         Host host = ofKind.get(started % ofKind.size());
-        Program program = new Program(role.kind() + "-" + started++, role, host, tally);
+        String via = role.way().proxy() == null ? "" : "-" + role.way().proxy();
+        Program program = new Program(role.kind() + via + "-" + started++, role, host, tally);
         running.add(program);
         return program.start(cell, random);
     }
@@ -102,6 +99,33 @@ final class Fleet implements AutoCloseable {
     /** Any thread may call this. */
     CompletableFuture<?> stop(Program program) {
         return program.stop(cell).thenRun(() -> running.remove(program));
+    }
+
+    /** One program of each kind starts and stops. A host that still loads its code would fail for its own lack of CPU time. */
+    void tryEachKind() {
+        Set<Kind> tried = EnumSet.noneOf(Kind.class);
+        for (Program.Role role : roles) {
+            if (tried.add(role.kind())) {
+                result(start(role));
+            }
+        }
+        programs().forEach(each -> result(stop(each)));
+    }
+
+    /** Begins the actions at even distances, however long they take, and waits for all. */
+    static <T> void spread(Duration length, List<T> all, Function<T, CompletableFuture<?>> action)
+            throws InterruptedException {
+        long startNanos = System.nanoTime();
+        List<CompletableFuture<?>> begun = new ArrayList<>();
+        for (T each : all) {
+            TimeUnit.NANOSECONDS.sleep(startNanos + length.toNanos() * begun.size() / all.size() - System.nanoTime());
+            begun.add(action.apply(each));
+        }
+        begun.forEach(each -> result(each));
+    }
+
+    static void letWork(Duration length) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(length.toNanos());
     }
 
     /** Waits until all programs know the instances of their two services, and each election has one leader. */

@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
  * and answers {@code ID done RESULT} or {@code ID failed ERROR}.
  *
  * <pre>
- * open URLS AUTHORITY CERTIFICATE KEY
+ * open URLS AUTHORITY CERTIFICATE KEY DISCOVERY   the files are empty without TLS. DISCOVERY is true or false
  * hold LOCK         returns the sequencer. Says "ID lost LOCK" when the hold ends
  * register SERVICE
  * campaign LOCK     says "ID leads LOCK" and "ID lost LOCK"
@@ -125,14 +125,14 @@ final class Host implements AutoCloseable {
         switch (event) {
             case "done" -> Objects.requireNonNull(answers.remove(id)).complete(Optional.of(text));
             case "failed" -> {
-                tally.error(kind, text);
+                tally.error(kind, id + " " + text);
                 Objects.requireNonNull(answers.remove(id)).complete(Optional.empty());
             }
-            case "error" -> tally.error(kind, text);
+            case "error" -> tally.error(kind, id + " " + text);
             case "logs" -> {
                 // Besides failures, a client logs only the beginning and the end of a leadership.
                 if (!text.contains("leads /ls/")) {
-                    tally.error(kind, text);
+                    tally.error(kind, id + " " + text);
                 }
             }
             case "sees", "leads", "lost" ->

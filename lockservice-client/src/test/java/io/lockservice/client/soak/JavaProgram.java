@@ -48,7 +48,7 @@ final class JavaProgram implements ClientObserver {
         try {
             Object result = switch (words[1]) {
                 case "count" -> CALLS.get() + " " + (CALLS.get() + RETRIES.get());
-                case "open" -> open(id, words[2], Path.of(words[3]), Path.of(words[4]), Path.of(words[5]));
+                case "open" -> open(id, words[2], words[3], words[4], words[5], Boolean.parseBoolean(words[6]));
                 case "close" -> Objects.requireNonNull(PROGRAMS.remove(id)).close();
                 default -> Objects.requireNonNull(PROGRAMS.get(id)).run(words[1], words[2]);
             };
@@ -62,13 +62,13 @@ final class JavaProgram implements ClientObserver {
         System.out.println(id + " " + text.replace('\n', ' '));
     }
 
-    private static String open(String id, String urls, Path authority, Path certificate, Path key) {
-        LockService client = LockService.builder()
-                .urls(urls)
-                .name(id)
-                .authority(authority)
-                .certificate(certificate, key)
-                .connect();
+    private static String open(
+            String id, String urls, String authority, String certificate, String key, boolean discovers) {
+        var builder = LockService.builder().urls(urls).name(id).discoverReplicas(discovers);
+        if (!authority.isEmpty()) {
+            builder.authority(Path.of(authority)).certificate(Path.of(certificate), Path.of(key));
+        }
+        LockService client = builder.connect();
         JavaProgram program = new JavaProgram(id, client);
         ServiceParts.of(client).orElseThrow().client().observers().add(program);
         PROGRAMS.put(id, program);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** How a program of a {@link Fleet} reaches the cell. */
 enum Kind {
@@ -19,6 +20,12 @@ enum Kind {
     JAVA,
     /** Plain HTTP, without retries and without a candidacy. */
     HTTP;
+
+    /** Who may get errors in a step. */
+    static final Set<Kind> NOBODY = Set.of();
+
+    static final Set<Kind> WITHOUT_RETRIES = Set.of(HTTP);
+    static final Set<Kind> EVERYBODY = Set.of(values());
 
     @Override
     public String toString() {

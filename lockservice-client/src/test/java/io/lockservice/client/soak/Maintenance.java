@@ -88,8 +88,7 @@ final class Maintenance {
     private void moveLeader(int to) throws Exception {
         System.out.println("replica " + to + " is to lead");
         until("replica " + to + " leads", () -> {
-            boolean leads = Objects.equals(
-                    to, new JsonObject(cell.operator.request("GET", "/v1/cell", "")).getInteger("leader"));
+            boolean leads = Objects.equals(to, cell.status().getInteger("leader"));
             if (!leads) {
                 askToLead(to);
             }

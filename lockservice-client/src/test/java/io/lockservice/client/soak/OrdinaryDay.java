@@ -1,32 +1,30 @@
 package io.lockservice.client.soak;
 
+import static io.lockservice.client.soak.Fleet.letWork;
+import static io.lockservice.client.soak.Fleet.spread;
+import static io.lockservice.client.soak.Kind.EVERYBODY;
+import static io.lockservice.client.soak.Kind.NOBODY;
+import static io.lockservice.client.soak.Kind.WITHOUT_RETRIES;
 import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.lockservice.process.CellProcesses;
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** What a fleet and its operator do on an ordinary day. */
 final class OrdinaryDay {
     /** The steps between the start and the stop. An overload may rightly fire alerts, so they are checked before it. */
     static final String STEPS = "quiet,together,deploy,quiet,death,restart,together,alerts,starve,rush";
-
-    private static final Set<Kind> NOBODY = Set.of();
-    private static final Set<Kind> WITHOUT_RETRIES = Set.of(Kind.HTTP);
-    private static final Set<Kind> EVERYBODY = Set.of(Kind.values());
 
     private static final int SETTING_BYTES = 100_000;
     private static final Duration STARVATION = Duration.ofSeconds(10);
@@ -64,10 +62,21 @@ final class OrdinaryDay {
         report = new Report(cell, fleet);
     }
 
+    /** A third get only the observer. The others get the voters in one order if they spread by themselves. */
+    static Program.Way wayOf(SoakCell cell, Kind kind, int number) {
+        boolean hasObserver = cell.members.contains(SoakCell.OBSERVER);
+        if (hasObserver && number / 3 % 3 == 0) {
+            return new Program.Way(cell.url(SoakCell.OBSERVER), null);
+        }
+        List<Integer> voters = new ArrayList<>(CellProcesses.ALL);
+        Collections.rotate(voters, kind == Kind.HTTP || hasObserver ? number : 0);
+        return new Program.Way(cell.urls(voters), null);
+    }
+
     void run(String names) throws Exception {
         List<Report.Step> steps =
                 Stream.of(names.split(",", -1)).map(this::named).toList();
-        step("canaries", NOBODY, this::tryEachKind);
+        step("canaries", NOBODY, fleet::tryEachKind);
         step("start", NOBODY, () -> spread(pace, fleet.roles, fleet::start));
         for (Report.Step each : steps) {
             each.take();
@@ -101,42 +110,15 @@ final class OrdinaryDay {
         step(name, NOBODY, () -> spread(pace.dividedBy(3), programs, fleet::stop));
     }
 
-    /** One program of each kind starts and stops. A host that still loads its code would fail for its own lack of CPU time. */
-    private void tryEachKind() {
-        Set<Kind> tried = EnumSet.noneOf(Kind.class);
-        for (Program.Role role : fleet.roles) {
-            if (tried.add(role.kind())) {
-                result(fleet.start(role));
-            }
-        }
-        fleet.programs().forEach(each -> result(fleet.stop(each)));
-    }
-
     private CompletableFuture<?> replace(Program old) {
         return fleet.start(old.role).thenCompose(started -> fleet.stop(old));
-    }
-
-    /** Begins the actions at even distances, however long they take, and waits for all. */
-    private static <T> void spread(Duration length, List<T> all, Function<T, CompletableFuture<?>> action)
-            throws InterruptedException {
-        long startNanos = System.nanoTime();
-        List<CompletableFuture<?>> begun = new ArrayList<>();
-        for (T each : all) {
-            TimeUnit.NANOSECONDS.sleep(startNanos + length.toNanos() * begun.size() / all.size() - System.nanoTime());
-            begun.add(action.apply(each));
-        }
-        begun.forEach(each -> result(each));
-    }
-
-    private static void letWork(Duration length) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(length.toNanos());
     }
 
     private void workTogether() throws Exception {
         changeSetting();
         changeSetting();
         spread(Duration.ZERO, fleet.programs(), Program::listAndLock);
-        fleet.programs().forEach(OrdinaryDay::checkReplica);
+        fleet.programs().forEach(this::checkReplica);
     }
 
     private void changeSetting() throws Exception {
@@ -152,8 +134,8 @@ final class OrdinaryDay {
     }
 
     /** A client may have left the observer after a late answer, but must come back. No other program may be there. */
-    private static void checkReplica(Program program) {
-        if (program.role.replicas().contains(SoakCell.OBSERVER)) {
+    private void checkReplica(Program program) {
+        if (program.role.way().urls().equals(cell.url(SoakCell.OBSERVER))) {
             until(program.id + " is at the observer", () -> program.replica() == SoakCell.OBSERVER);
         } else {
             assertNotEquals(SoakCell.OBSERVER, program.replica(), program.id + " has gone to the observer");
@@ -161,7 +143,7 @@ final class OrdinaryDay {
     }
 
     private void killLeader() throws Exception {
-        int leader = leader();
+        int leader = cell.leader();
         report.noteCpuTime();
         cell.processes.kill(leader);
         letWork(pace.dividedBy(2));
@@ -170,7 +152,7 @@ final class OrdinaryDay {
 
     /** The manual's rolling restart. */
     private void restartVoters() throws Exception {
-        int leader = leader();
+        int leader = cell.leader();
         for (int id : CellProcesses.ALL.stream()
                 .sorted(Comparator.comparing(each -> each == leader))
                 .toList()) {
@@ -186,10 +168,6 @@ final class OrdinaryDay {
         cell.processes.start(id);
         cell.awaitReady();
         letWork(pace.dividedBy(2));
-    }
-
-    private int leader() throws InterruptedException {
-        return new JsonObject(cell.operator.request("GET", "/v1/cell", "")).getInteger("leader");
     }
 
     private void checkAlerts() throws Exception {

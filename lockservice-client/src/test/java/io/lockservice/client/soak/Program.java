@@ -4,8 +4,10 @@ import static io.lockservice.process.Waiting.await;
 import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
 
+import io.lockservice.client.languages.PrintedProxy;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The life of one program, which is the same in all languages. A thread of its own gives the commands to its {@link Host}. */
 final class Program {
@@ -37,7 +40,10 @@ final class Program {
     private String sequencer = "";
 
     /** What a deployment keeps. The program offers {@code service}, and follows that and {@code used}. */
-    record Role(Kind kind, String team, List<Integer> replicas, String service, String used) {}
+    record Role(Kind kind, String team, Way way, String service, String used) {}
+
+    /** The addresses that a program is given. Behind a proxy it learns no others, so that it cannot bypass the proxy. */
+    record Way(String urls, @Nullable PrintedProxy proxy) {}
 
     Program(String id, Role role, Host host, Tally tally) {
         this.id = id;
@@ -52,12 +58,10 @@ final class Program {
         long phaseMs = random.nextLong(LOCK_EVERY_MS);
         host.listen(id, this::hear);
         return run(() -> {
-            insist(
-                    "open",
-                    cell.urls(role.replicas()),
-                    cell.certificates.authority().toString(),
-                    cell.certificates.certificate(role.team()).toString(),
-                    cell.certificates.key(role.team()).toString());
+            List<String> open = new ArrayList<>(List.of("open", role.way().urls()));
+            open.addAll(cell.credentials(role.team()));
+            open.add(Boolean.toString(role.way().proxy() == null));
+            insist(open.toArray(String[]::new));
             held.add(ownLock());
             sequencer = insist("hold", ownLock());
             insist("register", role.service());
@@ -97,6 +101,13 @@ final class Program {
     CompletableFuture<?> listAndLock() {
         return run(() -> {
             expect(Integer.toString(JOBS), "list", DIRECTORY);
+            lock();
+        });
+    }
+
+    CompletableFuture<?> readAndLock() {
+        return run(() -> {
+            read();
             lock();
         });
     }

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
-/** Three voters with TLS, DNS and ZooKeeper's port, and perhaps an observer with only TLS. */
+/** Three voters with DNS, and perhaps an observer. If the settings turn TLS on, the voters also have ZooKeeper's port. */
 final class SoakCell implements AutoCloseable {
     /** The replica that is never restarted. */
     static final int STEADY = 1;
@@ -62,6 +62,7 @@ final class SoakCell implements AutoCloseable {
     final CertificateDirectory certificates;
     final LockService operator;
     final HttpClient http;
+    private final boolean hasTls;
 
     /** A cell for a soak run. It keeps little of the past, so that what is bounded levels off early. */
     SoakCell(Path directory, List<String> jvmOptions) throws IOException {
@@ -78,6 +79,7 @@ final class SoakCell implements AutoCloseable {
     SoakCell(Path directory, List<String> jvmOptions, String settings, boolean hasObserver) throws IOException {
         members = hasObserver ? List.of(1, 2, 3, OBSERVER) : CellProcesses.ALL;
         this.directory = directory;
+        hasTls = settings.contains("tls:");
         backups = Files.createDirectories(directory.resolve("backups"));
         certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(1_000));
         renewCertificates();
@@ -85,7 +87,9 @@ final class SoakCell implements AutoCloseable {
         processes.members(members.size());
         processes.observer(OBSERVER);
         processes.openDns();
-        processes.openZooKeeper();
+        if (hasTls) {
+            processes.openZooKeeper();
+        }
         processes.configure(settings);
         operator = connect("operator", "operator");
         http = HttpClient.newBuilder()
@@ -103,7 +107,7 @@ final class SoakCell implements AutoCloseable {
     }
 
     String url(int id) {
-        return "https://" + processes.uri(id, "").getAuthority();
+        return (hasTls ? "https://" : "http://") + processes.uri(id, "").getAuthority();
     }
 
     /** The URLs of the voters. */
@@ -116,14 +120,27 @@ final class SoakCell implements AutoCloseable {
     }
 
     LockService connect(String principal, String name) {
-        return LockService.builder()
-                .urls(urls())
-                .name(name)
-                .authority(certificates.authority())
-                .certificate(certificates.certificate(principal), certificates.key(principal))
-                .lease(LEASE)
-                .timeout(TIMEOUT)
-                .connect();
+        var builder = LockService.builder().urls(urls()).name(name).lease(LEASE).timeout(TIMEOUT);
+        if (hasTls) {
+            builder.authority(certificates.authority())
+                    .certificate(certificates.certificate(principal), certificates.key(principal));
+        }
+        return builder.connect();
+    }
+
+    /** The files of the CA, the certificate and the key, or three empty texts without TLS. */
+    List<String> credentials(String principal) {
+        return Stream.of(certificates.authority(), certificates.certificate(principal), certificates.key(principal))
+                .map(file -> hasTls ? file.toString() : "")
+                .toList();
+    }
+
+    JsonObject status() throws InterruptedException {
+        return new JsonObject(operator.request("GET", "/v1/cell", ""));
+    }
+
+    int leader() throws InterruptedException {
+        return status().getInteger("leader");
     }
 
     /** Whether the cell still has the hold with this sequencer. */
