@@ -107,6 +107,9 @@ public final class Simulation {
     /** They come once more after this seed. There cells also begin with version 10, and some have scripts that share their keys. */
     private static final long FIRST_WITH_JOBS = 2 * FIRST_READING;
 
+    /** The seeds after this one are runs with {@link MildFaults}. It leaves room for further rounds of the ranges above. */
+    private static final long FIRST_MILD = 100 * FIRST_READING;
+
     /** In these millions after {@link #FIRST_READING}, cells have observers. Each stands here as often as it should be drawn. */
     private static final List<Long> OBSERVER_MILLIONS = List.of(12L, 13L, 12L, 22L, 12L, 12L, 12L);
 
@@ -263,6 +266,11 @@ public final class Simulation {
         return number % 2 == 0 ? -seed : seed;
     }
 
+    /** The seed of run {@code number} with {@link MildFaults}. */
+    public static long mildSeed(long number) {
+        return FIRST_MILD + number;
+    }
+
     /**
      * Runs one seed, see {@link #seed}.
      *
@@ -271,6 +279,11 @@ public final class Simulation {
      */
     public static Marks run(long seed, Trace trace) {
         try {
+            if (seed > FIRST_MILD) {
+                Memory.shorten(false);
+                Memory.limitCommands(false);
+                return new MildFaults(seed, trace).live();
+            }
             Simulation simulation = new Simulation(seed, trace);
             Memory.shorten(simulation.plan.isForgetful());
             Memory.limitCommands(simulation.plan.faults().contains(Plan.Fault.STOP_IN_ORDER));

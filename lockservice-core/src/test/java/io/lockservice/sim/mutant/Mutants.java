@@ -660,6 +660,27 @@ final class Mutants {
             "int count = 0;",
             "long count = replicas.stream().filter(this::isObserver).count();"));
 
+    /** Safe rules that make calls time out. Only the runs with mild faults check that. */
+    static final List<Mutant> OF_PROGRESS = List.of(
+            new Mutant(
+                    "a leader drops forwarded writes in each late step",
+                    "replica/ClientCalls",
+                    "stalledNanos > leaseNanos",
+                    "stalledNanos > 0"),
+            new Mutant(
+                    "a leader resigns for a slow disk",
+                    "paxos/Leader",
+                    "return !proposing\n",
+                    "return host.isDiskStalled() && successor() != 0"
+                            + " && nowNanos - electedAtNanos >= 5 * settings.get(PAXOS_LEASE_MS) * 1_000_000"
+                            + " && (openSlots.isEmpty() || openSlots.firstEntry().getValue().votes.contains(successor()))"
+                            + " || !proposing\n"),
+            new Mutant(
+                    "a replica whose disk stalls is willing to elect",
+                    "paxos/Leadership",
+                    " && !host.isDiskStalled()",
+                    ""));
+
     /** For runs in which all voters lose their disks. */
     static final List<Mutant> OF_FOUNDING = List.of(
             new Mutant(

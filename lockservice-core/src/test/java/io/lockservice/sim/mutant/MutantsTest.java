@@ -55,6 +55,17 @@ class MutantsTest {
     }
 
     @Test
+    void everyRuleThatTurnsAMildFaultIntoAnOutageIsNoticed() {
+        everyoneIsNoticed(
+                Mutants.OF_PROGRESS,
+                SeedRunner.class,
+                LongStream.rangeClosed(1, SEEDS)
+                        .map(Simulation::mildSeed)
+                        .boxed()
+                        .toList());
+    }
+
+    @Test
     void everyFaultInComparingStatesIsNoticed() {
         everyoneIsNoticed(Mutants.OF_DIVERGENCE, DivergenceRunner.class, List.of());
     }
