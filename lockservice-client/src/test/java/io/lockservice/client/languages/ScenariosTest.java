@@ -48,8 +48,12 @@ class ScenariosTest {
     private static final Duration SHORT = Duration.ofSeconds(4);
     private static final Duration PATIENT = Duration.ofSeconds(60);
 
+    @SuppressWarnings("NullAway") // The start sets it, but is not static, so that a subclass can change the cell.
     private static CellProcesses cell;
+
+    @SuppressWarnings("NullAway") // The same.
     private static LockServiceClient operator;
+
     private static int tests;
 
     private final Map<Language, String> tokens = new ConcurrentHashMap<>();
