@@ -163,9 +163,14 @@ func (c *cell) isTemporary(err error) bool {
 	return errors.Is(err, errUnauthenticated) && c.wasAccepted.Load()
 }
 
-// answerTime is how long an answer may take before a wait calls the cell unavailable.
+// answerTime is how long an answer may take.
 func (c *cell) answerTime() time.Duration {
 	return longer(brief, 3*time.Duration(c.roundTrip.Load()))
+}
+
+// patience is the silence after which a wait calls the cell unavailable. In a busy cell, some answers take much longer than the last.
+func (c *cell) patience() time.Duration {
+	return longer(brief, 10*time.Duration(c.roundTrip.Load()))
 }
 
 // within cuts a time short for a wait with this limit, if any. A cell that makes progress is only busy or far away.
@@ -173,7 +178,7 @@ func (c *cell) within(limit time.Time, left time.Duration) time.Duration {
 	if limit.IsZero() {
 		return left
 	}
-	return shorter(left, c.answerTime()-shorter(since(limit), since(c.lastProgress.get())))
+	return shorter(left, c.patience()-shorter(since(limit), since(c.lastProgress.get())))
 }
 
 // prepare encodes the body, and returns a request for any replica.

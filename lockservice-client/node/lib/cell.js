@@ -86,9 +86,14 @@ class Cell {
         return false;
     }
 
-    /** How long an answer may take before a wait calls the cell unavailable. */
+    /** How long an answer may take. */
     answerMs() {
         return Math.max(BRIEF_MS, 3 * this.roundTripMs);
+    }
+
+    /** The silence after which a wait calls the cell unavailable. In a busy cell, some answers take much longer than the last. */
+    patienceMs() {
+        return Math.max(BRIEF_MS, 10 * this.roundTripMs);
     }
 
     /** @param {string} method @param {string} path @param {Options} options @returns {Promise<import('./index.d.ts').Reply>} */

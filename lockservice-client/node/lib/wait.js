@@ -22,7 +22,7 @@ function patience(cell, limitMs) {
         if (nowMs - lookedMs > STALL_MS) limitMs = Math.max(limitMs, nowMs);
         lookedMs = nowMs;
         // A cell that makes progress is only busy or far away.
-        return Math.min(LOOK_MS, cell.answerMs() - Math.min(nowMs - limitMs, cell.sinceProgressMs()));
+        return Math.min(LOOK_MS, cell.patienceMs() - Math.min(nowMs - limitMs, cell.sinceProgressMs()));
     };
 }
 

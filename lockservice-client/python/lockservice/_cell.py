@@ -91,7 +91,8 @@ class Cell:
 
     def is_overdue(self, late: float) -> bool:
         """Whether a wait gives up, so long after its limit. A cell that makes progress is only busy or far away."""
-        return min(late, self.replicas.last_progress.elapsed()) >= max(BRIEF_SECONDS, 3 * self.replicas.round_trip)
+        # In a busy cell, some answers take much longer than the last.
+        return min(late, self.replicas.last_progress.elapsed()) >= max(BRIEF_SECONDS, 10 * self.replicas.round_trip)
 
     def request(
         self,

@@ -216,6 +216,21 @@ class ConnectionsTest {
         }
     }
 
+    /** The answer about the lock takes 3.6 s, or six times as long as the others, and no keep-alive is answered meanwhile. */
+    @Test
+    void aWaitOfZeroOutlastsAnAnswerThatIsMuchSlowerThanTheLast() throws Exception {
+        try (Relay relay = new Relay(cell.urls()[0]);
+                Balancer line = new Balancer(relay.urls());
+                Drivers drivers = new Drivers(Language.SMALL, settings(line.url(), LONG, false))) {
+            relay.set(Relay.Fault.SLOW_LOCKS);
+            line.delayReplies(Duration.ofMillis(600));
+            drivers.each(driver -> {
+                driver.ask("get", "/v1/whoami");
+                assertTrue(driver.ask("lock", name(driver, "lock"), "0").matches("\\d+"), driver::toString);
+            });
+        }
+    }
+
     @ParameterizedTest
     @FieldSource(SMALL)
     void aRefusedTokenIsNoOutageAlthoughAnEarlierAttemptHadNoAnswer(Language language) throws Exception {
