@@ -11,12 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The TLS handshakes of one socket loop that have bytes to work on. The loop serves its open connections between any few steps. No step
- * runs while the signatures or the replica's loop are behind. So a crowd gets in as fast as heartbeats and keep-alives allow, however cheap
- * its handshakes are, and the rest of it waits here.
+ * The TLS handshakes of one socket loop that have bytes to work on. The loop serves its open connections between any few steps. A crowd
+ * slows down while the signatures or the replica's loop are behind. So it gets in as fast as heartbeats and keep-alives allow, however cheap
+ * its handshakes are, and the rest of it waits here. It keeps a share, because after a failover the holders are the crowd.
  *
- * <p>Handshakes that have begun go before new ones, so that a crowd gets in one by one instead of timing out together. Of the new ones, the
- * latest goes first. In a long queue the oldest client is about to give up and connect again, so to serve it would let nobody in.
+ * <p>Handshakes that have begun go before new ones, so that a crowd gets in one by one instead of timing out together.
  *
  * <p>Threading: the socket loop.
  */
@@ -31,7 +30,10 @@ final class HandshakeQueue {
     static final long BEHIND_NANOS = 40_000_000;
 
     /** After a connection has needed longer, only {@link #AT_ONCE} may arrive. Keep-alives wait behind them and their first requests. */
-    static final long FAR_BEHIND_NANOS = 500_000_000;
+    static final long FAR_BEHIND_NANOS = 1_000_000_000;
+
+    /** While a crowd pauses, one new handshake still begins in this time. */
+    static final long SHARE_NANOS = 20_000_000;
 
     private static final long LONGEST_REST_NANOS = 250_000_000;
 
@@ -48,7 +50,7 @@ final class HandshakeQueue {
     private final ExecutorService computer;
     private final LongSupplier nanoClock;
     private final Deque<Runnable> begun = new ArrayDeque<>();
-    private final Deque<Runnable> fresh = new ArrayDeque<>();
+    private final WaitingLine fresh;
 
     /** When each connection left that the replica's loop has yet to take over. */
     private final Deque<Long> arriving = new ArrayDeque<>();
@@ -57,17 +59,23 @@ final class HandshakeQueue {
     private int rests;
     private int unanswered;
     private int computations;
+    private boolean isShareDue = true;
     private boolean isPlanned;
 
     HandshakeQueue(EventLoop loop, ThreadFactory threads, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         this.loop = loop;
+        this.fresh = new WaitingLine(nanoClock);
         this.computer = Executors.newFixedThreadPool(CORES, threads);
     }
 
     /** Runs {@code step} in its turn. */
     void add(Runnable step, boolean hasBegun) {
-        (hasBegun ? begun : fresh).add(step);
+        if (hasBegun) {
+            begun.add(step);
+        } else {
+            fresh.add(step);
+        }
         plan();
     }
 
@@ -121,15 +129,15 @@ final class HandshakeQueue {
     }
 
     private boolean canGoOn() {
-        boolean hasStep = !begun.isEmpty() || (!fresh.isEmpty() && unanswered < UNANSWERED);
-        return hasStep && computations < AT_ONCE && replicaHasTime();
+        boolean hasStep = !begun.isEmpty() || (fresh.size() > 0 && unanswered < UNANSWERED && !isPaused());
+        return hasStep && computations < AT_ONCE && arriving.size() < mostArriving;
     }
 
-    private boolean replicaHasTime() {
+    private boolean isPaused() {
         boolean isCrowd = begun.size() + fresh.size() > ARRIVING;
         boolean isBehind =
                 rests > 0 || (!arriving.isEmpty() && nanoClock.getAsLong() - arriving.getFirst() > BEHIND_NANOS);
-        return arriving.size() < mostArriving && !(isCrowd && isBehind);
+        return isCrowd && isBehind && !isShareDue;
     }
 
     private void plan() {
@@ -143,12 +151,25 @@ final class HandshakeQueue {
     private void goOn() {
         try {
             for (int steps = 0; steps < AT_ONCE && canGoOn(); steps++) {
-                (begun.isEmpty() ? fresh.removeLast() : begun.removeFirst()).run();
+                (begun.isEmpty() ? takeFresh() : begun.removeFirst()).run();
             }
         } finally {
             isPlanned = false;
             plan();
         }
+    }
+
+    private Runnable takeFresh() {
+        if (isShareDue) {
+            isShareDue = false;
+            var unused = loop.schedule(this::renewShare, SHARE_NANOS, TimeUnit.NANOSECONDS);
+        }
+        return fresh.take();
+    }
+
+    private void renewShare() {
+        isShareDue = true;
+        plan();
     }
 
     void close() {

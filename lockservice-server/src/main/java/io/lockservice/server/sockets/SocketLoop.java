@@ -6,6 +6,8 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * One thread for sockets, and what its connections share.
  *
  * @param afterReplica runs a task on this loop, once the replica's loop has done all that has crossed, and read its sockets again
+ * @param arrived the connections that the replica's loop has yet to take over after their handshakes
  * @param unreadBytes what all its connections have received and their ports have not got yet
  */
 record SocketLoop(
@@ -24,6 +27,7 @@ record SocketLoop(
         Executor afterReplica,
         HandshakeQueue handshakes,
         PlainQueue plain,
+        Queue<Runnable> arrived,
         AtomicLong unreadBytes) {
     static SocketLoop open(int number, IoHandlerFactory sockets, EventLoop replica) {
         EventLoop thread = new SingleThreadIoEventLoop(null, named("lockservice-sockets-" + number), sockets);
@@ -39,6 +43,7 @@ record SocketLoop(
                 afterReplica,
                 new HandshakeQueue(thread, named("lockservice-handshakes-" + number), System::nanoTime),
                 new PlainQueue(afterReplica),
+                new ConcurrentLinkedQueue<>(),
                 new AtomicLong());
     }
 
@@ -49,8 +54,16 @@ record SocketLoop(
     /** Lets the replica's loop take over a connection after its handshake. */
     void handOver(Runnable takeOver) {
         handshakes.handedOver();
-        toPorts.add(takeOver);
+        arrived.add(takeOver);
+        toPorts.add(this::takeOverAll);
         afterReplica.execute(handshakes::takenOver);
+    }
+
+    /** One task takes all, because a loop that gets little CPU time would have used up its turn after two or three. */
+    private void takeOverAll() {
+        for (Runnable next = arrived.poll(); next != null; next = arrived.poll()) {
+            next.run();
+        }
     }
 
     /** See {@link ClientSockets#awaitTurn}. */

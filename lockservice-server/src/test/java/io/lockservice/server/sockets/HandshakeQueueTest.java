@@ -1,6 +1,7 @@
 package io.lockservice.server.sockets;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -31,7 +32,7 @@ final class HandshakeQueueTest {
     }
 
     @Test
-    void aBegunHandshakeGoesFirstAndThenTheLatestClientThatStillWaits() throws InterruptedException {
+    void aBegunHandshakeGoesFirstAndThenTheOldestClientThatStillWaits() throws InterruptedException {
         loop.execute(() -> {
             Runnable left = () -> done.add("left");
             queue.add(left, false);
@@ -41,7 +42,7 @@ final class HandshakeQueueTest {
             queue.remove(left);
         });
 
-        assertEquals(List.of("begun", "second", "first"), List.of(done.take(), done.take(), done.take()));
+        assertEquals(List.of("begun", "first", "second"), List.of(done.take(), done.take(), done.take()));
     }
 
     @Test
@@ -85,22 +86,24 @@ final class HandshakeQueueTest {
     }
 
     @Test
-    void onlyACrowdWaitsForAReplicaThatIsBehind() throws Exception {
+    void onlyACrowdSlowsDownForAReplicaThatIsBehindAndItKeepsItsShare() throws Exception {
         loop.execute(() -> {
             queue.handedOver();
             nanos.addAndGet(HandshakeQueue.BEHIND_NANOS + 1);
-            queue.add(() -> done.add("alone"), false);
+            for (int i = 0; i < HandshakeQueue.ARRIVING; i++) {
+                queue.add(() -> done.add("few"), false);
+            }
         });
-        assertEquals("alone", done.take());
+        assertEquals(HandshakeQueue.ARRIVING, stepsSoFar());
+        done.clear();
 
+        // The replica takes nothing over, so only the share lets the crowd in.
+        long startNanos = System.nanoTime();
         addCrowd(() -> {});
-        assertEquals(0, stepsSoFar());
-
-        loop.execute(() -> {
-            var unused = loop.schedule(() -> done.add("rest"), HandshakeQueue.BEHIND_NANOS, TimeUnit.NANOSECONDS);
-            queue.takenOver();
-        });
-        assertEquals(List.of("rest", "step"), List.of(done.take(), done.take()));
+        for (int i = 0; i < 11; i++) {
+            assertEquals("step", done.take());
+        }
+        assertTrue(System.nanoTime() - startNanos >= 10 * HandshakeQueue.SHARE_NANOS);
     }
 
     @Test
@@ -131,7 +134,8 @@ final class HandshakeQueueTest {
         assertEquals(0, stepsSoFar());
 
         loop.execute(queue::takenOver);
-        assertEquals(2, stepsSoFar());
+        assertEquals(List.of("step", "step"), List.of(done.take(), done.take()));
+        assertEquals(0, stepsSoFar());
     }
 
     @Test
