@@ -19,6 +19,8 @@ type attempt struct {
 	wait, hold time.Duration
 	cancel     context.CancelFunc
 	isSent     atomic.Bool
+	// isNeedless says that another attempt has brought the answer.
+	isNeedless atomic.Bool
 	// isInDoubt says that it would rather wait for a new connection than use the present one.
 	isInDoubt bool
 	// channel is the one that carries it, if any.

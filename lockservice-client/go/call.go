@@ -134,6 +134,9 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 		case a := <-k.ended:
 			timer.Stop()
 			if k.isFinal(a) {
+				for other := range k.open {
+					other.isNeedless.Store(true)
+				}
 				if k.withdraw(false); k.sent != nil {
 					*k.sent = a.started
 				}

@@ -43,6 +43,9 @@ type race struct {
 	ctx    context.Context
 	end    context.CancelFunc
 	newest *opening
+	// waiters counts the attempts that need it. isSecured says that the replica has spent a handshake on it.
+	waiters   int
+	isSecured atomic.Bool
 	// err is set before ctx ends.
 	err error
 }
@@ -54,11 +57,12 @@ type opening struct {
 
 func (s *channels) exchange(a *attempt, request *http.Request, token string) (*Response, error) {
 	for ctx := request.Context(); ctx.Err() == nil; {
-		open, awaited := s.get(token, isKeepAlive(request))
-		waits := awaited != nil && (open == nil || a.isInDoubt)
+		open, awaited := s.get(token, isKeepAlive(request), a.isInDoubt)
+		waits := awaited != nil
 		if waits {
 			select {
 			case <-ctx.Done():
+				s.stopWaiting(awaited, a.isNeedless.Load())
 				return nil, ctx.Err()
 			case <-awaited.ctx.Done():
 			}
@@ -86,8 +90,8 @@ func (s *channels) usable(isKeepAlive bool) *channel {
 	return nil
 }
 
-// get returns the channel and the race for the next one. It returns neither if plain HTTP must do.
-func (s *channels) get(token string, isKeepAlive bool) (*channel, *race) {
+// get returns the channel, or the race that the attempt must wait for. It returns neither if plain HTTP must do.
+func (s *channels) get(token string, isKeepAlive, isInDoubt bool) (*channel, *race) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if since(s.wasThin.get()) < onThinLine {
@@ -101,10 +105,11 @@ func (s *channels) get(token string, isKeepAlive bool) (*channel, *race) {
 		// A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
 		s.open()
 	}
-	if s.httpWorks {
-		return s.usable(isKeepAlive), nil
+	if open := s.usable(isKeepAlive); s.race == nil || s.httpWorks || open != nil && !isInDoubt {
+		return open, nil
 	}
-	return s.usable(isKeepAlive), s.race
+	s.race.waiters++
+	return nil, s.race
 }
 
 func (s *channels) result(ended *race, isKeepAlive bool) (*channel, error) {
@@ -133,6 +138,16 @@ func (s *channels) confirm(served *channel) {
 	}
 }
 
+// stopWaiting gives up a handshake that nobody needs and that has cost the replica nothing yet. It would delay the
+// clients that have no connection at all.
+func (s *channels) stopWaiting(r *race, isNeedless bool) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if r.waiters--; isNeedless && r == s.race && r.waiters == 0 && !r.isSecured.Load() {
+		s.endRace(nil)
+	}
+}
+
 func (s *channels) endRace(err error) {
 	s.race.err = err
 	s.race.end()
@@ -147,7 +162,7 @@ func (s *channels) open() {
 	r, o, token := s.race, &opening{started: time.Now()}, s.token
 	r.newest = o
 	go func() {
-		opened, httpFor, err := s.connect(r.ctx, o, token)
+		opened, httpFor, err := s.connect(r, o, token)
 		s.mutex.Lock()
 		defer s.mutex.Unlock()
 		switch {
@@ -169,9 +184,9 @@ func (s *channels) open() {
 }
 
 // connect returns a channel, or for how long to use plain HTTP, or an error that would also stop that.
-func (s *channels) connect(ctx context.Context, o *opening, token string) (_ *channel, httpFor time.Duration, _ error) {
+func (s *channels) connect(r *race, o *opening, token string) (_ *channel, httpFor time.Duration, _ error) {
 	cell := s.dialer.cell
-	ctx, cancel := context.WithTimeout(ctx, longer(10*time.Second, shorter(cell.options.Timeout, time.Minute)))
+	ctx, cancel := context.WithTimeout(r.ctx, longer(10*time.Second, shorter(cell.options.Timeout, time.Minute)))
 	defer cancel()
 	conn, _, err := s.dialer.connect(ctx)
 	if err == nil {
@@ -181,6 +196,7 @@ func (s *channels) connect(ctx context.Context, o *opening, token string) (_ *ch
 	if err != nil {
 		return nil, 0, err
 	}
+	r.isSecured.Store(true)
 	lives, end := context.WithCancel(cell.sending)
 	// Either the context or the greeting settles the connection's fate.
 	var isSettled atomic.Bool

@@ -90,7 +90,10 @@ class Call {
             for (const [attempt, outcome] of this.#outcomes.splice(0)) {
                 const result = this.#judge(attempt, outcome);
                 if (!result) continue;
-                this.#open.forEach((each) => each.withdraw());
+                for (const needless of this.#open) {
+                    needless.withdraw();
+                    if (!needless.isSent) needless.replica.leaveQueue();
+                }
                 if (result instanceof Error) throw result;
                 return result;
             }

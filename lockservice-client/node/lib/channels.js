@@ -6,7 +6,7 @@ const { stopwatch } = require('./clock.js');
 const { upgrade } = require('./websocket.js');
 
 /** @typedef {import('./channel.js').Exchange} Exchange */
-/** @typedef {{request: import('node:http').ClientRequest, elapsed(): number, timer: NodeJS.Timeout, socket?: import('node:net').Socket}} Opening */
+/** @typedef {{request: import('node:http').ClientRequest, elapsed(): number, timer: NodeJS.Timeout, line: {isSent: boolean}, socket?: import('node:net').Socket}} Opening */
 
 /** For so long, plain HTTP carries the requests after an upgrade was refused, or has only failed. */
 const AFTER_REFUSAL_MS = 60_000;
@@ -95,6 +95,11 @@ class Channels {
         else if (served === this.#usable()) this.#endRace();
     }
 
+    /** Gives up a handshake that nobody needs and that has cost the replica nothing yet. It would delay the clients that have no connection at all. */
+    leaveQueue() {
+        if (this.#waiting.size === 0 && !this.#race.some((each) => each.line.isSent)) this.#endRace();
+    }
+
     close() {
         this.#endRace(new Error('the client is closed'));
         this.#all.forEach((each) => each.close());
@@ -142,7 +147,7 @@ class Channels {
         const limitMs = Math.max(10_000, Math.min(timeoutMs, 60_000));
         const timer = setTimeout(() => fail(new Error(`no connection within ${limitMs} ms`)), limitMs).unref();
         /** @type {Opening} */
-        const opening = { request, timer, elapsed: stopwatch() };
+        const opening = { request, line, timer, elapsed: stopwatch() };
         this.#race.push(opening);
         // Plain HTTP gets the same failure with its explanation, or gets past a proxy that breaks upgrades.
         request.on('error', (error) => fail(line.isSent ? AFTER_FAILURE_MS : error));

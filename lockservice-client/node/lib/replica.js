@@ -53,6 +53,10 @@ class Replica {
         this.#pool.close();
     }
 
+    leaveQueue() {
+        this.#channels?.leaveQueue();
+    }
+
     overtake() {
         this.sinceOvertakenMs = stopwatch();
     }

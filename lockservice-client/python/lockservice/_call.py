@@ -233,6 +233,10 @@ class Call:
 
     def _served(self, attempt: Attempt, replica: Replica) -> None:
         self._hedging.answered(attempt, replica)
+        for needless, at in self._open.items():
+            if not needless.is_sent:
+                needless.is_wanted = False
+                at.leave_queue()
         self._replicas.served(replica, attempt)
         if self._timing.on_answer:
             self._timing.on_answer(attempt.started)

@@ -42,6 +42,8 @@ class _Opening:
     started: Stopwatch = field(default_factory=Stopwatch)
     # A second descriptor of the TCP connection, with which the loop can end the handshake of another thread.
     handle: socket.socket | None = None
+    # The replica has spent a handshake on it.
+    is_secured: bool = False
 
 
 class Channels:
@@ -114,6 +116,14 @@ class Channels:
         elif served is self._usable():
             self._end_race()
 
+    def leave_queue(self) -> None:
+        """Gives up a handshake that nobody needs and that has cost the replica nothing yet.
+
+        It would delay the clients that have no connection at all.
+        """
+        if not any(each.is_wanted for each in self._waiting) and not any(each.is_secured for each in self._race):
+            self._end_race(NotSent("withdrawn"))
+
     def close(self) -> None:
         self._end_race(NotSent("the client has left this replica"))
         for each in list(self._all):
@@ -171,6 +181,7 @@ class Channels:
                 opening.handle = line.dup()
                 if opening in self._race:
                     line = unless_open.enter_context(self._dialer.secure(line, limit))
+                    opening.is_secured = True
                     result = self._upgrade(WebSocket(line), opening.token)
                 if isinstance(result, tuple):
                     unless_open.pop_all()

@@ -46,6 +46,10 @@ class Replica:
         channels.loop.post(partial(channels.send, attempt))
         return True
 
+    def leave_queue(self) -> None:
+        if channels := self._by_process.get(os.getpid()):
+            channels.loop.post(channels.leave_queue)
+
     def served(self, attempt: Attempt) -> None:
         self.silence, self.is_hedged, self._first_replaced = Stopwatch().elapsed, False, 0
         if (channels := self._by_process.get(os.getpid())) and channels.needs_confirmation:

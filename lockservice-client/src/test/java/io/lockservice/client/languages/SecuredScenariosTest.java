@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,6 +96,28 @@ class SecuredScenariosTest {
                 // The first keep-alive may be older than the token.
                 drivers.each(ScenariosTest::awaitRenewal);
                 drivers.each(ScenariosTest::awaitRenewal);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PYTHON", "GO", "NODE"})
+    void aNeedlessHedgeLeavesTheQueueOfHandshakes(Language language) throws Exception {
+        try (Balancer slow = new Balancer(secured.url());
+                ServerSocket crowded = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            slow.delayReplies(Duration.ofSeconds(1));
+            Map<String, String> variables = new HashMap<>(secured.withCertificate());
+            variables.put(
+                    "LOCKSERVICE_CELL",
+                    slow.url().replace("http:", "https:") + ",https://127.0.0.1:" + crowded.getLocalPort());
+            try (Driver driver =
+                    new Driver(language, language.sources(), new Driver.Settings(LEASE, TIMEOUT, variables))) {
+                assertTrue(driver.ask("get", "/v1/whoami").contains("\"app\""), driver::toString);
+                try (Socket hedge = crowded.accept()) {
+                    // A handshake that stays in the queue ends only with the timeout.
+                    hedge.setSoTimeout((int) TIMEOUT.toMillis() / 2);
+                    assertTrue(hedge.getInputStream().readAllBytes().length > 0);
+                }
             }
         }
     }
