@@ -17,6 +17,9 @@ final class Deployment {
     /** The version of an earlier server that is to run instead. */
     static final @Nullable Integer RELEASE = Integer.getInteger("day.release");
 
+    static final int CORES =
+            Integer.getInteger("day.cores", Runtime.getRuntime().availableProcessors());
+
     private static final Path JAR = Path.of("../lockservice-server/target/lockservice-server.jar");
 
     private Deployment() {}
@@ -54,7 +57,7 @@ final class Deployment {
         List<String> options = new ArrayList<>(List.of("-Xmx" + heapMiB + "m"));
         // With fewer cores, the optimising compilers of four replicas would take half of the CPU time for most of the
         // day.
-        boolean isLarge = Integer.getInteger("day.cores", Runtime.getRuntime().availableProcessors()) >= 8;
+        boolean isLarge = CORES >= 8;
         options.add(isLarge ? "-XX:TieredStopAtLevel=4" : CellProcesses.WITHOUT_SOCKET_LOOPS);
         options.addAll(List.of(line.substring(0, line.indexOf(" -jar ")).split(" ", -1)));
         return options;

@@ -35,9 +35,11 @@ class OrdinaryDayIT {
         }
     }
 
+    /** The whole fleet and its cell can use up two cores at rest, which leaves nothing for the steps. */
     private static int size(Kind kind) {
+        int halves = Deployment.CORES >= 4 ? 2 : 1;
         return kind == Kind.GO
-                ? Integer.getInteger("day.go", 200)
-                : Integer.getInteger("day." + kind, Integer.getInteger("day.others", 24));
+                ? Integer.getInteger("day.go", 100 * halves)
+                : Integer.getInteger("day." + kind, Integer.getInteger("day.others", 12 * halves));
     }
 }
