@@ -141,6 +141,29 @@ class CellCommandsTest extends CommandTest {
         assertFalse(Files.exists(directory.resolve("none")));
     }
 
+    @Test
+    void aTransferNamesTheReplicaThatHasTakenOverInstead() throws Exception {
+        HttpServer replica = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        replica.createContext("/", exchange -> {
+            try (exchange) {
+                boolean isMove = exchange.getRequestMethod().equals("POST");
+                byte[] body = ("{\"leader\":" + (isMove ? 1 : 2) + "}").getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().set("Lockservice-Replica", "1");
+                exchange.getResponseHeaders().set("Content-Type", "application/json");
+                exchange.sendResponseHeaders(isMove ? 202 : 200, body.length);
+                exchange.getResponseBody().write(body);
+            }
+        });
+        replica.start();
+        String url = "http://127.0.0.1:" + replica.getAddress().getPort();
+        try {
+            run("--timeout", "5", "--cell", url, "transfer", "3")
+                    .failed(1, "replica 2 has taken over instead of replica 3");
+        } finally {
+            replica.stop(0);
+        }
+    }
+
     /** For example a proxy that returns a login page or a maintenance notice. */
     @Test
     void aWebPageIsNotKeptAsABackup() throws Exception {

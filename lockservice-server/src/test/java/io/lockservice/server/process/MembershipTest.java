@@ -51,8 +51,11 @@ final class MembershipTest {
             workload.awaitMore(200);
             int leader = cell.awaitLeader(0);
             int next = leader == 5 ? 4 : 5;
-            assertEquals(202, send(cell, "POST", "/v1/cell/leader", "{\"replica\":" + next + "}"));
-            cell.awaitCell(each -> each.get("leader").asInt() == next);
+            // If the chosen replica is half a second late, another one takes over.
+            Waiting.until("replica " + next + " leads", () -> {
+                send(cell, "POST", "/v1/cell/leader", "{\"replica\":" + next + "}");
+                return cell.awaitLeader(0) == next;
+            });
             workload.awaitMore(200);
             workload.finish();
         }

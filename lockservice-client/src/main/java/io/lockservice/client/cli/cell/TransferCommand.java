@@ -44,10 +44,7 @@ public final class TransferCommand extends CellCommand {
         // For a moment, the old leader may still respond.
         while (!isDone(before, now)) {
             if (client.loop().nanoTime() - deadlineNanos > 0) {
-                throw CommandFailure.refused(
-                        "not-moved",
-                        "replica " + before
-                                + " is still the leader; `lockctl status` shows which replicas are up to date");
+                throw CommandFailure.refused("not-moved", whyNotMoved(before, now));
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
             now = leader(client);
@@ -57,6 +54,13 @@ public final class TransferCommand extends CellCommand {
                         JsonNodeFactory.instance.objectNode().put("leader", leader),
                         () -> console().line("replica " + leader + " is the leader"));
         return ExitStatus.DONE;
+    }
+
+    private String whyNotMoved(int before, int now) {
+        return now == before || now == 0
+                ? (now == 0 ? "no replica leads yet" : "replica " + before + " is still the leader")
+                        + "; `lockctl status` shows which replicas are up to date"
+                : "replica " + now + " has taken over instead of replica " + replica + "; run the command again";
     }
 
     /** 0 if there is none. */
