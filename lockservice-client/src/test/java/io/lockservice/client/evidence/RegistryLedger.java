@@ -38,6 +38,9 @@ final class RegistryLedger {
     /** DNS looks this often whether its services are recent. */
     private static final long DNS_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** A replica that is ready again gives DNS answers only after such a look, which has this timeout. */
+    private static final long DNS_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** One registration of an instance, from its beginning to its end. */
     static final class Entry {
         private final KnownInstance instance;
@@ -234,6 +237,7 @@ final class RegistryLedger {
         if (pauses.applyAsLong(seen.sentNanos() - TimeUnit.SECONDS.toNanos(2), seen.answeredNanos()) > UNSEATED_NANOS) {
             return true;
         }
+        long lateNanos = DNS_TIMER_NANOS + (seen.view().kind() == Observation.Kind.DNS ? DNS_LOOK_NANOS : 0);
         for (Absence absence : absences) {
             boolean asked = absence.replica == seen.view().replica();
             long knownNanos = maxStaleNanos - HEARD_NANOS;
@@ -242,7 +246,7 @@ final class RegistryLedger {
                     : absence.fromNanos + knownNanos;
             long toNanos = absence.toNanos == NEVER
                     ? NEVER
-                    : absence.toNanos + DNS_TIMER_NANOS + pauses.applyAsLong(absence.toNanos, seen.sentNanos());
+                    : absence.toNanos + lateNanos + pauses.applyAsLong(absence.toNanos, seen.sentNanos());
             if ((asked || absence.replica == 0) && fromNanos <= seen.answeredNanos() && seen.sentNanos() <= toNanos) {
                 return true;
             }

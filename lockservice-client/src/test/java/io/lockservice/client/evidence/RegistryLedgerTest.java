@@ -142,7 +142,10 @@ final class RegistryLedgerTest {
         right(none(HTTP_1, 2_001, Observation.Outcome.REFUSED), none(HTTP_2, 3_000, Observation.Outcome.SILENCE));
         wrong("refused", none(DNS_1, 2_500, Observation.Outcome.REFUSED));
         wrong("refused", none(HTTP_1, 5_300, Observation.Outcome.REFUSED));
-        wrong("a:1 is missing", answer(new Observation.View(Observation.Kind.DNS, 2), 4_500, B));
+        Observation.View restarted = new Observation.View(Observation.Kind.DNS, 2);
+        wrong("a:1 is missing", answer(restarted, 4_500, B));
+        right(none(restarted, 6_200, Observation.Outcome.REFUSED));
+        wrong("refused", none(restarted, 6_300, Observation.Outcome.REFUSED));
     }
 
     @Test
