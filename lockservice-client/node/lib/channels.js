@@ -95,7 +95,10 @@ class Channels {
         else if (served === this.#usable()) this.#endRace();
     }
 
-    /** Gives up a handshake that nobody needs and that has cost the replica nothing yet. It would delay the clients that have no connection at all. */
+    /**
+     * Gives up a handshake that nobody needs and that has cost the replica nothing yet. It would delay the clients that have no
+     * connection at all.
+     */
     leaveQueue() {
         if (this.#waiting.size === 0 && !this.#race.some((each) => each.line.isSent)) this.#endRace();
     }
