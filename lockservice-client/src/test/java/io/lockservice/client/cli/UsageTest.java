@@ -190,7 +190,6 @@ class UsageTest {
             strings = {
                 "status",
                 "ls",
-                "put /ls/local/x",
                 "watch /ls/local/x",
                 "backup /tmp/never-written",
                 "lock /ls/local/x -- true",
@@ -201,6 +200,14 @@ class UsageTest {
             })
     void anUnreachableCellIsExitStatus3AndOneLine(String arguments) {
         run(("--timeout 0.2 " + arguments).split(" ")).failed(3, "no replica of the cell answers");
+    }
+
+    /** On a busy machine, the last attempt may still be open at the timeout. The client then cannot rule out that it ran. */
+    @Test
+    void aWriteToAnUnreachableCellIsExitStatus3AndOneLine() {
+        Ran ran = run("--timeout", "0.2", "put", "/ls/local/x");
+        boolean isInDoubt = ran.err().contains("may have been executed");
+        ran.failed(3, isInDoubt ? "Check before you repeat it" : "no replica of the cell answers");
     }
 
     @Test
