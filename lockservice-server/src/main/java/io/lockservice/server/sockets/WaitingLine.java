@@ -2,6 +2,7 @@ package io.lockservice.server.sockets;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,10 +14,13 @@ import java.util.function.LongSupplier;
  * <p>Threading: the socket loop.
  */
 final class WaitingLine {
-    /** One of so many turns goes to the latest, so that a health probe need not wait for a whole crowd. */
+    /** One of so many turns goes to the other end of the line. So a health probe that comes after a crowd need not wait for all of it. */
     static final int TURNS = 4;
 
-    /** After this wait the oldest client is about to give up, so to serve it would let nobody in. The latest then gets every turn. */
+    /**
+     * After this wait the latest goes first, because a client with the default timeout is about to give up. The oldest keeps one turn,
+     * because it may have a longer timeout.
+     */
     static final long LONG_WAIT_NANOS = 6_000_000_000L;
 
     private record Waiting(Runnable step, long sinceNanos) {}
@@ -34,7 +38,12 @@ final class WaitingLine {
     }
 
     void remove(Runnable step) {
-        line.removeIf(each -> each.step().equals(step));
+        for (Iterator<Waiting> waiting = line.iterator(); waiting.hasNext(); ) {
+            if (waiting.next().step().equals(step)) {
+                waiting.remove();
+                return;
+            }
+        }
     }
 
     int size() {
@@ -44,6 +53,7 @@ final class WaitingLine {
     Runnable take() {
         turn = (turn + 1) % TURNS;
         boolean isLong = nanoClock.getAsLong() - line.getFirst().sinceNanos() > LONG_WAIT_NANOS;
-        return (turn == 0 || isLong ? line.removeLast() : line.removeFirst()).step();
+        boolean isOtherEnd = turn == 0;
+        return (isLong != isOtherEnd ? line.removeLast() : line.removeFirst()).step();
     }
 }

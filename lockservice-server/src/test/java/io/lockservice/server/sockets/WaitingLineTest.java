@@ -22,13 +22,13 @@ final class WaitingLineTest {
     }
 
     @Test
-    void theLatestGoFirstWhileTheOldestAreAboutToGiveUp() {
+    void afterALongWaitTheLatestGoFirstButTheOldestHaveAShare() {
         arrive(1, 5);
         nanos.addAndGet(WaitingLine.LONG_WAIT_NANOS + 1);
         arrive(6, 8);
         serve(5);
 
-        assertEquals(List.of(8, 7, 6, 5, 4), served);
+        assertEquals(List.of(8, 7, 6, 1, 5), served);
     }
 
     private void arrive(int first, int last) {
