@@ -84,7 +84,8 @@ spec:
           readinessProbe:
             httpGet: {path: /health/ready, port: http, scheme: HTTPS}
             periodSeconds: 2
-            timeoutSeconds: 2
+            # After a failover, the probe's handshake waits behind those of the clients.
+            timeoutSeconds: 5
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
