@@ -212,6 +212,7 @@ class Call:
             is_rejected = isinstance(outcome.__cause__, ssl.SSLCertVerificationError)
         elif outcome.status < 400:
             self._served(attempt, replica)
+            self._withdraw_hedges()
             return outcome
         else:
             self._last = error = refusal(outcome.json())
@@ -233,10 +234,6 @@ class Call:
 
     def _served(self, attempt: Attempt, replica: Replica) -> None:
         self._hedging.answered(attempt, replica)
-        for needless, at in self._open.items():
-            if not needless.is_sent:
-                needless.is_wanted = False
-                at.leave_queue()
         self._replicas.served(replica, attempt)
         if self._timing.on_answer:
             self._timing.on_answer(attempt.started)
@@ -246,9 +243,16 @@ class Call:
         if self._is_write or self._timing.is_keep_alive or attempt.started.elapsed() < attempt.wait:
             self._replicas.last_progress = Stopwatch()
 
+    def _withdraw_hedges(self) -> None:
+        for needless, replica in self._open.items():
+            if not needless.is_sent:
+                needless.is_wanted = False
+                replica.leave_queue()
+
     def _refused(self, error: Error, status: int) -> None:
         is_of_one = status in _STATUSES_OF_ONE_ATTEMPT or error.code.startswith(_CODES_OF_ONE_ATTEMPT)
         if not (self._is_write and is_of_one):
+            self._withdraw_hedges()
             raise error
         self._refusal = error
         self._stop()
