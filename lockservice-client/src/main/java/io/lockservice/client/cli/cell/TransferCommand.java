@@ -57,9 +57,12 @@ public final class TransferCommand extends CellCommand {
     }
 
     private String whyNotMoved(int before, int now) {
-        return now == before || now == 0
-                ? (now == 0 ? "no replica leads yet" : "replica " + before + " is still the leader")
-                        + "; `lockctl status` shows which replicas are up to date"
+        String advice = "; `lockctl status` shows which replicas are up to date";
+        if (now == 0) {
+            return "no replica leads yet" + advice;
+        }
+        return now == before
+                ? "replica " + before + " is still the leader" + advice
                 : "replica " + now + " has taken over instead of replica " + replica + "; run the command again";
     }
 
