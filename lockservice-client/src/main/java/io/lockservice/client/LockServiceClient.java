@@ -142,7 +142,19 @@ public final class LockServiceClient implements AutoCloseable {
      * @throws IllegalStateException if the class path has a Vert.x, Netty or Jackson that the client cannot use
      */
     public static LockServiceClient connect(ClientOptions options) {
-        return Libraries.CLIENT.start(() -> create(options));
+        return timed(() -> Libraries.CLIENT.start(() -> create(options)));
+    }
+
+    /**
+     * Creates a client with {@code start}. If that is slow, so is the machine, and the first call gets more time.
+     *
+     * @hidden
+     */
+    public static LockServiceClient timed(Supplier<LockServiceClient> start) {
+        long startNanos = System.nanoTime();
+        LockServiceClient client = start.get();
+        client.retries().startTook(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        return client;
     }
 
     /**

@@ -60,6 +60,21 @@ final class SilentReplicasTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 6_000})
+    void onlyTheFirstCallAfterASlowStartOutlastsItsTimeout(long startMs) {
+        fixture.network.latencyMs(14_000);
+        LockServiceClient client = client();
+        client.retries().startTook(startMs);
+        Future<Response> first = client.execute(READ);
+        fixture.time.advanceMs(30_000);
+        assertEquals(startMs > 2_000, first.succeeded());
+
+        Future<Response> second = client.execute(READ);
+        fixture.time.advanceMs(10_000);
+        assertTrue(second.failed());
+    }
+
     @Test
     void twoSilentAddressesCostLessThanASecondAndOnlyOnce() {
         silence(0, 1);

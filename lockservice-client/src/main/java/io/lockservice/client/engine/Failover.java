@@ -346,7 +346,7 @@ public final class Failover {
 
     long withinMs(Operation operation) {
         long ownMs = operation.timing().withinMs();
-        return (ownMs > 0 ? ownMs : settings.operationTimeoutMs())
+        return (ownMs > 0 ? ownMs : retries.callTimeoutMs())
                 + operation.timing().waitMs();
     }
 

@@ -39,6 +39,12 @@ public final class Retries {
 
     private static final long PATIENCE_MS = 1_800;
 
+    /** A client that needs longer to start has little CPU time. */
+    private static final long SLOW_START_MS = 2_000;
+
+    /** The first call loads about as many classes as the start, and may open a connection to each replica. */
+    private static final int STARTS_FOR_FIRST_CALL = 3;
+
     private static final Set<ProblemCode> TEMPORARY =
             Set.of(ProblemCode.QUOTA_EXCEEDED, ProblemCode.STORAGE_FULL, ProblemCode.SEQUENCER_INVALID);
 
@@ -56,6 +62,7 @@ public final class Retries {
     private long firstOutageWarningNanos;
     private long answers;
     private long lastAnswerMs;
+    private volatile long firstCallMs;
     private @Nullable Boolean isConnected;
     private final List<Consumer<Boolean>> connectionListeners = new ArrayList<>();
     private @Nullable Throwable outage;
@@ -69,6 +76,20 @@ public final class Retries {
         this.pauses = backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.getsNewTokens = getsNewTokens;
         this.keys = keys;
+    }
+
+    /** Says how long this client took to start, so that it does not take its own slowness for a dead cell. Any thread. */
+    public void startTook(long ms) {
+        firstCallMs = ms > SLOW_START_MS ? STARTS_FOR_FIRST_CALL * ms : 0;
+    }
+
+    /** The timeout of a call that begins now, and has none of its own. */
+    public long callTimeoutMs() {
+        return isNew() ? Math.max(operationTimeoutMs, firstCallMs) : operationTimeoutMs;
+    }
+
+    private boolean isNew() {
+        return !wasAccepted() && outage == null;
     }
 
     /** A replica has accepted this client's credentials. */
@@ -126,8 +147,7 @@ public final class Retries {
      * load classes for seconds.
      */
     public long patienceMs() {
-        return Math.max(
-                PATIENCE_MS, wasAccepted() || outage != null ? 2 * lastAnswerMs : operationTimeoutMs + PATIENCE_MS);
+        return isNew() ? callTimeoutMs() + PATIENCE_MS : Math.max(PATIENCE_MS, 2 * lastAnswerMs);
     }
 
     /** A replica has answered with 401. */

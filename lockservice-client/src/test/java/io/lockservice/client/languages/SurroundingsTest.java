@@ -37,8 +37,6 @@ class SurroundingsTest {
             List.of(Language.PYTHON, Language.GO, Language.NODE, Language.JAVA, Language.LOCKCTL);
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(12);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-
-    /** With TLS, a new JVM needs seconds of CPU time for its first call, and several start at once. */
     private static final Duration PATIENT = Duration.ofSeconds(60);
 
     /** Ten losses are all pairs of five replicas. Each client has a holder and a leader, and the rest are further holders. */
@@ -144,7 +142,7 @@ class SurroundingsTest {
 
     @Test
     void nothingIsLostWhenACertificateIsReplaced() throws Exception {
-        try (Team team = team(ALL, DEFAULT_LEASE, PATIENT, secured.withCertificate())) {
+        try (Team team = team(ALL, DEFAULT_LEASE, DEFAULT_TIMEOUT, secured.withCertificate())) {
             team.begin(true);
             secured.replaceCertificate();
             team.outlast(DEFAULT_LEASE);
@@ -158,7 +156,7 @@ class SurroundingsTest {
         Runnable renewal = () -> assertDoesNotThrow(() -> secured.issueToken(DEFAULT_LEASE));
         renewal.run();
         var renewals = issuer.scheduleWithFixedDelay(renewal, 1, 1, TimeUnit.SECONDS);
-        try (Team team = team(ALL, DEFAULT_LEASE, PATIENT, secured.withTokenFile())) {
+        try (Team team = team(ALL, DEFAULT_LEASE, DEFAULT_TIMEOUT, secured.withTokenFile())) {
             team.begin(true);
             // First the tokens end with which the programs began, and then the leases that those have renewed.
             team.outlast(DEFAULT_LEASE.multipliedBy(2));

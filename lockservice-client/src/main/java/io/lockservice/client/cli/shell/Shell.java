@@ -54,18 +54,18 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Creates a client for a few calls at a time to the cell in the options. Sends nothing yet. */
     public LockServiceClient connect() {
-        return options.stayWith(forFewCalls(forCell()));
+        return options.stayWith(LockServiceClient.timed(() -> forFewCalls(forCell())));
     }
 
     /** The same, but the client uses no other replicas than those at these addresses, and only if they are of the command's cell. */
     public LockServiceClient connect(List<Address> addresses) {
-        return forFewCalls(onlyAt(addresses).cellId(options.cellIdInUse(console)));
+        return LockServiceClient.timed(() -> forFewCalls(onlyAt(addresses).cellId(options.cellIdInUse(console))));
     }
 
     /** Creates the client that programs have, with or without channels. It takes longer to start. */
     public LockServiceClient connectWithVertx(boolean channel) {
-        LockServiceClient client = LockServiceClient.connect(
-                forCell().maxConnections(MOST_CONNECTIONS).channel(channel));
+        LockServiceClient client = LockServiceClient.timed(() -> LockServiceClient.connect(
+                forCell().maxConnections(MOST_CONNECTIONS).channel(channel)));
         client.loop().execute(() -> Vertx.currentContext().exceptionHandler(this::thrownOnLoop));
         return options.stayWith(client);
     }
